@@ -14,10 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/// Reads the answers of jobs: piece by piece while a job runs, and the rest from the published
-/// version. The balancer only says where the bytes are. Thread-safe.
+/// Streams a job's result to a reader: piece by piece while the job runs, and then the remainder
+/// from the published version. The balancer only reports where the bytes are stored. Thread-safe.
 public final class AnswerStream {
-  /// Gives the answer of a job from a task on, as [Balancer#answer] does.
+  /// Supplies a job's result starting at the given task, as [Balancer#answer] does.
   @FunctionalInterface
   public interface Source {
     AnswerUpdate answer(JobId job, int task);
@@ -57,7 +57,8 @@ public final class AnswerStream {
     }
   }
 
-  /// A piece that is lost before the job ends is computed again, and may have other bytes then.
+  /// Checks that the extents already read are a prefix of the final result. A piece that is lost
+  /// before the job ends is recomputed, and may then contain different bytes.
   private static void requireBeginning(JobId job, List<Extent> read, List<Extent> whole) {
     if (read.size() > whole.size() || !whole.subList(0, read.size()).equals(read)) {
       throw new MillraceException(
@@ -78,7 +79,8 @@ public final class AnswerStream {
       sink.flush();
     } catch (MillraceException e) {
       if (!(e.getCause() instanceof IOException)) {
-        // A job that stops frees its pieces. Then this throws the job's failure, which says more.
+        // A job that stops frees its pieces. In that case this call throws the job's own failure,
+        // which is more informative.
         source.answer(job, Integer.MAX_VALUE);
       }
       throw e;

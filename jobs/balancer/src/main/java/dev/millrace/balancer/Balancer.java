@@ -77,10 +77,10 @@ import org.slf4j.LoggerFactory;
 public final class Balancer implements PrimaryJobs, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
 
-  /// The newest jobs from which a new primary learns what programs cost.
+  /// How many of the newest jobs a new primary examines to learn what programs cost.
   private static final int RECALLED_JOBS = 1000;
 
-  /// How often those who wait for a postponed job look at it again.
+  /// How often callers that wait for a postponed job check it again.
   private static final Duration POSTPONED_PAUSE = Duration.ofMillis(250);
 
   private final Catalog catalog;
@@ -101,15 +101,15 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   private final boolean inCluster;
   private final ReentrantLock waking = new ReentrantLock();
 
-  /// The rule by which jobs of an earlier node go on at the first call that needs it; absent when
-  /// they have.
+  /// The rule for resuming the previous run's jobs at the first call that needs them. Empty once
+  /// they have been resumed.
   @GuardedBy("waking")
   private Optional<ResumeRule> sleeping = Optional.empty();
 
   private volatile ResumeRule rule = ResumeRule.ALL;
 
-  /// @param workers outlive the balancer: close the balancer first
-  /// @param epoch of its lease; 0 without a cluster
+  /// @param workers must outlive the balancer, so close the balancer first
+  /// @param epoch the epoch of the balancer's lease, or 0 on a standalone node
   public Balancer(
       Catalog catalog,
       JobContent content,
@@ -179,7 +179,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     starts.postponed().forEach(this::resumeOrPostpone);
   }
 
-  /// In a cluster, a job that can't begin now must not hold up the others.
+  /// In a cluster, postpones a job that can't start now, so it doesn't hold up the others.
   private boolean resumeOrPostpone(JobId id) {
     boolean known = isPostponed(id);
     try {
@@ -195,7 +195,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     }
   }
 
-  /// Begins a job that the catalog has, unless it runs here or has ended.
+  /// Starts a job that is recorded in the catalog, unless it is already running here or has ended.
   private boolean resumeIfLeft(JobId id) {
     Optional<Job> job = live.find(id).isPresent() ? Optional.empty() : stored(id);
     boolean resumed = job.isPresent() && !job.get().state().ended() && resume(job.get(), rule);
@@ -203,7 +203,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     return resumed;
   }
 
-  /// The answer to a request that was executed before.
+  /// Builds the response to a repeated request whose job has already been accepted.
   private JobProgress acceptedBefore(JobId id) {
     resumeIfLeft(id);
     return progress(id);
@@ -224,7 +224,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     return live.workerProblems();
   }
 
-  /// How many reports of workers were not valid, or came too late.
+  /// The number of worker reports that were rejected as invalid or late.
   public long refusedReports() {
     return live.refusedReports();
   }
@@ -253,7 +253,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     }
   }
 
-  /// Returns whether the job goes on; when it can't, it fails.
+  /// Resumes a job, or marks it as failed if it can't be resumed. Returns whether it was resumed.
   private boolean resume(Job job, ResumeRule rule) {
     List<TaskResult> done = tasks(job.id());
     Optional<Refusal> refusal = rule.refusal(job, done.size());
@@ -277,7 +277,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     return false;
   }
 
-  /// Returns why the job can't go on.
+  /// Tries to resume a job, and returns the reason if that is impossible.
   private Optional<ErrorMessage> resume(Job job, List<TaskResult> done) {
     try {
       sandboxes.recheck(job.spec());
@@ -308,7 +308,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   /// Until an upgrade is finished, a command without `--split` runs as in the release before.
   private JobProgress accept(JobId id, JobRequest request) {
     Program program = request.program();
-    // A command without its sandbox can read anything, so its answer may differ each time.
+    // An unsandboxed command can read anything, so its result may differ on each run.
     boolean unconfined = program instanceof Program.Executable && request.options().unsandboxed();
     var allowed = unconfined || program.isStep() ? JobRequest.Reuse.APART : request.reuse();
     try {
@@ -365,7 +365,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
         request.reuse() == JobRequest.Reuse.ALLOWED
             ? partial.find(admitted, layout -> live.cutter(id, admitted, layout).cut())
             : Optional.empty();
-    // What volunteers have computed is never given to another job.
+    // Results computed by volunteers are never reused by another job.
     Optional<Sha256> record =
         request.options().volunteers().wanted() || request.reuse() == JobRequest.Reuse.APART
             ? Optional.empty()
@@ -384,12 +384,12 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       job = catalog.execute(accept);
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.TIMEOUT && !inCluster) {
-        disown(id); // it may have been accepted, and no one knows its id
+        disown(id); // The job may have been accepted, but no one knows its id.
       }
       throw e;
     }
     if (inCluster && !job.spec().inputs().equals(admitted.spec().inputs())) {
-      return acceptedBefore(id); // by a request that was in doubt, before an input changed
+      return acceptedBefore(id); // an earlier attempt, before an input changed
     }
     boolean taken = job.provenance().flatMap(Provenance::tookFrom).isPresent();
     return taken && found.isPresent()
@@ -428,10 +428,10 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     new AnswerStream(this::answer, content::open).write(id, sink);
   }
 
-  /// What a reader of a job's answer can read next. Waits for it a second at most, and fails as
-  /// [#output].
+  /// Returns the next part of a job's result that is ready to read, waiting for up to one second.
+  /// Fails in the same way as [#output].
   ///
-  /// @param task the first one whose piece the reader lacks
+  /// @param task the first task whose piece the reader hasn't received
   public AnswerUpdate answer(JobId id, int task) {
     wake();
     if (isPostponed(id)) {
@@ -523,7 +523,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     Job failed = catalog.query(new CatalogQuery.GetJob(id));
     live.checkRoomForFiles(failed.spec().program());
     sandboxes.recheck(failed.spec());
-    Admitted admitted = admission.readmit(failed); // first: what can't run stays as it is
+    Admitted admitted = admission.readmit(failed); // first, so a failure changes nothing
     Job job = catalog.execute(new CatalogCommand.RetryJob(id));
     return SandboxAdmission.withWarning(live.begin(job, admitted, tasks(id)));
   }
@@ -574,7 +574,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       return JobViews.recorded(job, job.files().get().sizeBytes());
     }
     ObjectRef ref = new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output());
-    // The answer may have been removed since.
+    // The result may have been deleted in the meantime.
     long sizeBytes =
         Failures.emptyOn(
                 Failures.USER_ERRORS, () -> catalog.query(new CatalogQuery.GetVersion(ref)))

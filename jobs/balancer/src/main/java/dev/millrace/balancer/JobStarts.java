@@ -9,15 +9,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// Lets one thread at a time begin a job, and remembers the jobs that the catalog may have although
-/// they could not begin. Thread-safe.
+/// Ensures that only one thread at a time starts a given job, and tracks postponed jobs: those that
+/// failed to start but may be recorded in the catalog. Thread-safe.
 final class JobStarts {
   private final Set<JobId> inFlight = ConcurrentHashMap.newKeySet();
   private final Map<JobId, String> postponed = new ConcurrentHashMap<>();
 
-  /// Runs what begins a job. A failure that may pass postpones the job, and is thrown.
+  /// Runs the action that starts a job. If the failure may be temporary, the job is marked as
+  /// postponed before the exception is rethrown.
   ///
-  /// @throws MillraceException UNAVAILABLE while another thread begins the job
+  /// @throws MillraceException UNAVAILABLE if another thread is starting the job
   <T> T attempt(JobId id, Supplier<T> start) {
     if (!inFlight.add(id)) {
       throw new MillraceException(
@@ -35,7 +36,8 @@ final class JobStarts {
     }
   }
 
-  /// The job runs, has ended, or does not exist. Call it within [#attempt].
+  /// Clears a job's postponed state because it is running, has ended or doesn't exist. Call this
+  /// inside [#attempt].
   void settled(JobId id) {
     postponed.remove(id);
   }

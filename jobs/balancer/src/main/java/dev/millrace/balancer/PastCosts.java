@@ -31,7 +31,7 @@ final class PastCosts {
     this.catalog = catalog;
   }
 
-  /// Takes note of a job of the catalog. Newer jobs must come first.
+  /// Remembers a job from the catalog as its program's last job. Newer jobs must be added first.
   void add(Job job) {
     Program program = job.spec().program();
     boolean computed =
@@ -42,7 +42,8 @@ final class PastCosts {
     }
   }
 
-  /// The finished pieces of the program's last job. Empty from the second call on.
+  /// Returns the finished pieces of the program's last job. Later calls for the same program return
+  /// an empty list.
   List<TaskAttempt> take(OwnedProgram program) {
     JobId job = lastJobs.remove(program);
     if (job == null) {
@@ -51,7 +52,7 @@ final class PastCosts {
     try {
       return catalog.query(new CatalogQuery.GetHistory(job, 0)).attempts().stream()
           .filter(one -> one.task().stage() == 0 && one.outcome() == TaskAttempt.Outcome.FINISHED)
-          .filter(one -> one.cause() != TaskAttempt.Cause.ADOPTED) // its start is not known
+          .filter(one -> one.cause() != TaskAttempt.Cause.ADOPTED) // start time unknown
           .toList();
     } catch (MillraceException _) {
       return List.of(); // the new job measures the cost itself

@@ -12,16 +12,16 @@ public interface ResumeRule {
   /// All jobs continue.
   ResumeRule ALL = (_, _) -> Optional.empty();
 
-  /// The reason why a job doesn't continue.
+  /// The reason why a job isn't resumed.
   ///
-  /// @param why `what: why: what to do`
-  /// @param suspectAt the node that ended, when the job's own work may be the cause. Its finished
-  ///   tasks are then kept, in case someone wants to continue it
+  /// @param why a message in the form `what: why: what to do`
+  /// @param suspectAt the node that stopped, if the job itself may have caused that. The job's
+  ///   finished tasks are then kept, in case someone wants to retry it
   record Refusal(String why, Optional<NodeId> suspectAt) {}
 
-  /// The reason why a job doesn't continue. Absent when it does.
+  /// Returns the reason why a job must not be resumed, or empty if it may be.
   ///
-  /// @param recordedTasks the number of tasks that it need not run again
+  /// @param recordedTasks the number of finished tasks that the job doesn't need to rerun
   Optional<Refusal> refusal(Job job, int recordedTasks);
 
   /// This is called after [#refusal] was called for all jobs that had not ended.

@@ -26,8 +26,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 
-/// Removes the remains of old jobs, as [RetentionRule] defines. One thread must call [#step]
-/// regularly.
+/// Deletes the leftover data and records of old jobs, as [RetentionRule] defines. One thread must
+/// call [#step] regularly.
 public final class Retention {
   private static final List<BucketName> SWEPT =
       List.of(
@@ -59,10 +59,12 @@ public final class Retention {
     }
   }
 
-  /// Reads the jobs that have not ended, those without an answer, and the buckets with the remains
-  /// of jobs. Answers are removed before the jobs that computed them.
+  /// Runs one cleanup pass over the system buckets that hold job data, and then over the records of
+  /// jobs whose results no longer exist. Files that unfinished jobs use are kept. Results are
+  /// deleted before the jobs that computed them.
   ///
-  /// @param results whether answers are removed too. Not where their requests are counted
+  /// @param results whether to delete results too. Pass false where requests for results are
+  ///   counted
   public Removed step(boolean results) {
     Set<ObjectRef> inUse = new HashSet<>();
     eachInUse(ref -> {
@@ -86,7 +88,7 @@ public final class Retention {
     return new Removed(versions, forgotten);
   }
 
-  /// The versions that jobs read which have not ended.
+  /// Returns the versions that unfinished jobs read.
   public Set<VersionId> inputsInUse() {
     Set<VersionId> inUse = new HashSet<>();
     eachInUse(ref -> ref.version().ifPresent(inUse::add));
@@ -125,8 +127,8 @@ public final class Retention {
     return forgotten;
   }
 
-  /// Whether a job's answer is there. For jobs that were accepted before the catalog noted which
-  /// versions a job made.
+  /// Whether a job's result still exists. This applies only to jobs that were accepted before the
+  /// catalog recorded which versions each job creates.
   private boolean answersBefore(Job job) {
     if (job.provenance().isPresent() || job.output().isEmpty()) {
       return false;

@@ -9,17 +9,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Decides how long the remains of jobs are kept. These are inputs that `run` stored for itself,
-/// answers without a named output, the output of first stages, and the records of ended jobs. All
-/// are kept for the same time. A record also stays as long as its answer, a copy of the answer, or
-/// a job that reused the answer exists.
+/// Decides how long the leftovers of jobs are kept: inputs that `run` uploaded, results without a
+/// named output, the output of first stages, and the records of ended jobs. All are kept for the
+/// same time. A job's record is also kept while its result, a copy of the result, or a job that
+/// reused the result exists.
 ///
-/// @param keepMillis the time in milliseconds
+/// @param keepMillis the retention period in milliseconds
 record RetentionRule(long keepMillis) {
 
-  /// The versions and delete markers of a page that are too old.
+  /// Returns the expired versions and delete markers in a listing page.
   ///
-  /// @param inUse inputs of jobs that have not ended; they stay
+  /// @param inUse the inputs of unfinished jobs, which are kept
   List<ObjectRef> expired(
       BucketName bucket, List<Listed> page, Set<ObjectRef> inUse, long nowMillis) {
     return page.stream()

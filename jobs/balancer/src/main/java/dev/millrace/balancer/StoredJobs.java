@@ -11,10 +11,10 @@ import dev.millrace.net.Catalog;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Reads the jobs of the catalog, newest first and without their inputs, one page at a time. A
-/// catalog without a complete index gives the same answers, but reads all jobs for them.
+/// Reads jobs from the catalog one page at a time, newest first and without their inputs. If the
+/// catalog's job index is incomplete, the results are the same, but the catalog must scan all jobs.
 record StoredJobs(Catalog catalog) {
-  /// The jobs that background work holds at once.
+  /// The number of jobs that a background task holds in memory at once.
   static final int PAGE_JOBS = 50;
 
   /// @param pageJobs how many jobs to ask for at once

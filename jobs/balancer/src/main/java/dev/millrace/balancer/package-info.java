@@ -1,5 +1,12 @@
-/// Accepts jobs, runs them on the slots of workers, streams their answers, and removes their
-/// remains. [dev.millrace.balancer.Balancer] connects the packages below this one.
+/// The job scheduler. It accepts jobs, runs them on the workers' slots, streams their results, and
+/// deletes the leftovers of old jobs.
+///
+/// Start with [dev.millrace.balancer.Balancer], which connects the subpackages. A submitted request
+/// is validated by `JobAdmission`. If `Reuse` finds an earlier result, that result is used.
+/// Otherwise the job is committed to the catalog and handed to `LiveJobs`, which runs it and
+/// publishes its result. `AnswerStream` streams the result to readers, and `Retention` cleans up
+/// later. Jobs and their finished tasks are recorded in the catalog, so a new balancer can resume
+/// them.
 @NullMarked
 package dev.millrace.balancer;
 

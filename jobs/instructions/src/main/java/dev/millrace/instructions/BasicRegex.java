@@ -47,15 +47,15 @@ final class BasicRegex {
     this.groupStarts = new int[pattern.length() + 1];
   }
 
-  /// The translation of a pattern for RE2.
+  /// A pattern translated into RE2 syntax.
   ///
-  /// @param wordEdges whether it contains `\<` or `\>`, which RE2 does not have
-  /// @param literal a text that every matching line contains, if there is one; in lower case when
+  /// @param wordEdges whether the pattern contains `\<` or `\>`, which RE2 does not support
+  /// @param literal a string that every matching line contains, if there is one; in lower case when
   ///   case is ignored
-  /// @param steps the size of RE2's program for it
+  /// @param steps the size of the program that RE2 compiles the pattern to
   record Translation(String regex, boolean wordEdges, Optional<String> literal, long steps) {}
 
-  /// The pattern is wrong. The message has the wording of grep.
+  /// Reports an invalid pattern. The message uses grep's wording.
   static final class BadPatternException extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -288,7 +288,7 @@ final class BasicRegex {
     atom(bracket.regex(ignoreCase));
   }
 
-  /// Finds the longest text that every match contains.
+  /// Finds the longest literal string that every match must contain.
   private static final class LiteralRun {
     private final StringBuilder run = new StringBuilder();
     private String longest = "";
@@ -300,7 +300,7 @@ final class BasicRegex {
       }
     }
 
-    /// Notes that the last atom can be missing or repeated.
+    /// Records that the last atom is optional or repeated, which ends the current literal.
     void repeated(String operator) {
       if (!run.isEmpty() && !operator.equals("+")) {
         run.setLength(run.length() - 1);

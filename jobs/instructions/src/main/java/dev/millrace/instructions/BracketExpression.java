@@ -3,11 +3,11 @@ package dev.millrace.instructions;
 import dev.millrace.instructions.BasicRegex.BadPatternException;
 import java.util.BitSet;
 
-/// A bracket expression such as `[^[:digit:]a-f]`, in the C locale (POSIX.1-2024, XBD 9.3.5): a set
-/// of bytes.
+/// A parsed bracket expression such as `[^[:digit:]a-f]`, which denotes a set of bytes in the C
+/// locale (POSIX.1-2024, XBD 9.3.5).
 ///
-/// @param members as written, before the complement
-/// @param end the index after it in the pattern
+/// @param members the bytes listed, before any complement is applied
+/// @param end the index in the pattern just after the closing bracket
 record BracketExpression(BitSet members, boolean complement, int end) {
   private static final int BYTES = 256;
 

@@ -7,8 +7,8 @@ import dev.millrace.program.Call;
 import dev.millrace.program.Instruction;
 import java.util.List;
 
-/// Compresses the concatenated inputs to one standard `.zst` or `.gz`: a frame or member for each
-/// piece.
+/// Compresses the concatenated inputs into one standard `.zst` or `.gz` file. Each piece is
+/// compressed independently, into Zstandard frames or a gzip member.
 public final class CompressInstruction implements Instruction {
   private static final int ZSTD_DEFAULT = 3;
   private static final int ZSTD_MOST = 19;

@@ -6,7 +6,7 @@ import dev.millrace.base.Text;
 import dev.millrace.program.PieceInput;
 import dev.millrace.program.Segment;
 
-/// One compressed input, which is read once through a buffer.
+/// A buffered, forward-only reader for one compressed input.
 final class CompressedSource {
   private final PieceInput input;
   private final Segment segment;
@@ -25,12 +25,12 @@ final class CompressedSource {
     return buffer;
   }
 
-  /// The start of the unused bytes in the buffer.
+  /// The index of the first unconsumed byte in the buffer.
   int from() {
     return from;
   }
 
-  /// The number of unused bytes in the buffer.
+  /// The number of unconsumed bytes in the buffer.
   int available() {
     return to - from;
   }
@@ -39,10 +39,9 @@ final class CompressedSource {
     from += bytes;
   }
 
-  /// Reads until at least `bytes` unused bytes are in the buffer.
+  /// Reads until the buffer holds at least `bytes` unconsumed bytes.
   ///
-  /// @return the smaller of `bytes` and the number of unused bytes; less than `bytes` only at the
-  ///   end of the input
+  /// @return `bytes`, or the smaller number that is available at the end of the input
   int require(int bytes) {
     while (available() < bytes) {
       if (from > 0) {
@@ -103,13 +102,12 @@ final class CompressedSource {
     }
   }
 
-  /// The number of used bytes of the input.
+  /// The number of input bytes consumed so far.
   long position() {
     return read - available();
   }
 
-  /// Skips zeros up to the end of the input, because tapes and block devices pad with them. Skips
-  /// nothing when other bytes follow.
+  /// Skips a run of zero bytes, because tapes and block devices pad files with them.
   void skipZeroPadding() {
     while (require(1) > 0 && buffer[from] == 0) {
       from++;

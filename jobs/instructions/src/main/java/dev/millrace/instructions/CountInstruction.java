@@ -19,7 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/// Counts lines, words and bytes. The answer is the same as that of GNU `wc` with LC_ALL=C.
+/// Counts lines, words and bytes. The output is the same as that of GNU `wc` with LC_ALL=C.
 public final class CountInstruction implements Instruction {
   private static final InstructionInfo INFO =
       new InstructionInfo(
@@ -108,7 +108,7 @@ public final class CountInstruction implements Instruction {
           words[input] += state.getLong();
           int edges = state.get();
           if (open[input] && (edges & WordScanner.BEGINS_VISIBLE) != 0) {
-            words[input]--; // a word across the cut was counted twice
+            words[input]--; // a word that spans two pieces was counted twice
           }
           if ((edges & WordScanner.DECIDES) != 0) {
             open[input] = (edges & WordScanner.ENDS_IN_WORD) != 0;

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/// Computes the CRC32C of each input from those of its pieces.
+/// Computes the CRC32C of each input by combining the CRCs of its pieces.
 record Crc32cCall() implements SummaryCall {
   /// The size of a segment's record in the state of a piece: input (4), CRC32C (4), length (8).
   private static final int SEGMENT_BYTES = 16;

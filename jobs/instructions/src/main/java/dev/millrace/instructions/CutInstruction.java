@@ -16,11 +16,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/// Prints parts of lines. The answer is the same as that of GNU `cut` with LC_ALL=C.
+/// Prints selected parts of each line. The output is the same as that of GNU `cut` with LC_ALL=C.
 ///
-/// There are two differences to version 9.1. With `-z` a last line without a NUL always gets one.
-/// The tool forgets it when the last byte is a delimiter. And a position of 2^31 or more does not
-/// affect the other positions in its list.
+/// There are two differences from version 9.1. With `-z`, a last line without a NUL always gets
+/// one, whereas GNU `cut` omits it when the last byte is a delimiter. Also, a position of 2^31 or
+/// more does not affect the other positions in its list.
 public final class CutInstruction implements Instruction {
   private static final InstructionInfo INFO =
       new InstructionInfo(
@@ -57,7 +57,7 @@ public final class CutInstruction implements Instruction {
     return parts.call();
   }
 
-  /// The given options.
+  /// Collects the options as they are parsed, and builds the call.
   private static final class Parts {
     private Optional<CutList> list = Optional.empty();
     private boolean fields;
@@ -127,9 +127,9 @@ public final class CutInstruction implements Instruction {
     }
   }
 
-  /// Prints a part of each line.
+  /// Selects and prints the requested bytes or fields of a line.
   private sealed interface Taking {
-    /// @param end of the line, without its line feed
+    /// @param end the end of the line, excluding its line feed
     void take(byte[] bytes, int start, int end, OutputStream output) throws IOException;
 
     /// The byte at the end of each line.
@@ -204,7 +204,7 @@ public final class CutInstruction implements Instruction {
     }
   }
 
-  /// Pieces are cut at line feeds.
+  /// Runs `cut` line by line. The input is split into pieces only if lines end with a line feed.
   private record CutCall(Taking taking) implements EachLine {
     @Override
     public Split split() {
@@ -223,7 +223,7 @@ public final class CutInstruction implements Instruction {
 
     @Override
     public Optional<Bytes> moved(Bytes state, int by) {
-      return Optional.of(state); // the empty one
+      return Optional.of(state); // the state is always empty
     }
 
     @Override

@@ -7,24 +7,23 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The bytes or fields that `cut` takes: `1`, `2-4`, `-3`, `5-`, separated by commas or blanks. The
-/// order of the list and overlaps make no difference: each position is taken once, in the order of
-/// the line.
+/// The list of bytes or fields that `cut` selects, such as `1`, `2-4`, `-3` or `5-`, separated by
+/// commas or blanks. Order and overlaps make no difference: each position is selected once, in line
+/// order.
 ///
-/// @param ranges sorted, without overlaps; positions from 1
+/// @param ranges sorted and non-overlapping; positions start at 1
 record CutList(List<Range> ranges) {
-  /// @param last inclusive; Long.MAX_VALUE for all that follow
+  /// @param last inclusive; `Long.MAX_VALUE` for a range that extends to the end of the line
   record Range(long first, long last) {}
 
   private static final Pattern ELEMENT = Pattern.compile("(\\d*)(?:(-)(\\d*))?");
 
-  /// The most ranges of a list. Each takes about 50 bytes until the job has ended.
+  /// The maximum number of ranges in a list. Each occupies about 50 bytes until the job ends.
   static final int MAX_RANGES = 50_000;
 
-  /// The largest position that `cut` takes, 2^64-2.
+  /// The largest position that `cut` accepts, 2^64-2.
   private static final BigInteger MOST = BigInteger.TWO.pow(64).subtract(BigInteger.TWO);
 
-  /// The list is wrong.
   static final class BadListException extends Exception {
     private static final long serialVersionUID = 1;
 

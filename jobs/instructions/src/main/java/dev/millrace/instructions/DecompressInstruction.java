@@ -50,7 +50,7 @@ public final class DecompressInstruction implements Instruction, Unpacker {
 
     @Override
     public Optional<Bytes> moved(Bytes state, int by) {
-      return Optional.of(state); // the empty one
+      return Optional.of(state); // the state is always empty
     }
 
     @Override

@@ -8,8 +8,8 @@ import dev.millrace.program.TaskContext;
 import dev.millrace.program.Unpacker;
 import java.util.zip.Inflater;
 
-/// Reads the plaintext of one input. It can have any number of zstd frames and gzip members, also
-/// mixed, and skippable frames. Not thread-safe.
+/// Decompresses one input, which may contain any mixture of zstd frames, gzip members and skippable
+/// frames. Not thread-safe.
 final class Decompressor implements Unpacker.Reader {
   private static final long ZSTD_MAGIC = 0xFD2FB528L;
   private static final long SKIPPABLE_MAGIC = 0x184D2A50L;
@@ -22,7 +22,7 @@ final class Decompressor implements Unpacker.Reader {
   private static final int GZIP_MAGIC = 0x8b1f;
   private static final Unpacker.Reader NOTHING = (_, _, _) -> 0;
 
-  /// What a slot keeps for its tasks.
+  /// The buffer and inflater that successive tasks in a slot reuse.
   private static final class Tools implements AutoCloseable {
     private final byte[] buffer = new byte[(int) ByteUnits.MIB];
     private final Inflater inflater = new Inflater(true);

@@ -16,9 +16,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// Computes a digest that can't be computed from parts, so each input is a single piece.
+/// Computes a digest such as MD5 or SHA-256. Digests of parts can't be combined, so inputs are
+/// never split.
 ///
-/// @param algorithm the name in the JDK
+/// @param algorithm the JDK's name for the algorithm
 record DigestCall(String algorithm) implements SummaryCall {
   @Override
   public Optional<Bytes> moved(Bytes state, int by) {

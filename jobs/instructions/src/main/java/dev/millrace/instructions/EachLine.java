@@ -46,13 +46,13 @@ interface EachLine extends Call {
     return Bytes.EMPTY;
   }
 
-  /// The position of a line.
+  /// The position of a line in the job's inputs.
   ///
-  /// @param offset of its first byte in the input
+  /// @param offset the offset of the line's first byte within its input
   record Place(int input, long offset) {}
 
   /// Prints the output for one line.
   ///
-  /// @param end of the line's text, without its line feed
+  /// @param end the end of the line's text, excluding its line feed
   void line(byte[] bytes, int start, int end, Place place, OutputStream output) throws IOException;
 }

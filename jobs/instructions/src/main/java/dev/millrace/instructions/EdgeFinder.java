@@ -27,7 +27,8 @@ final class EdgeFinder implements LinePattern.Finder {
   private static final int UNKNOWN = -1;
   private static final int MATCHES = -2;
 
-  /// States that were reached together, in the order in which they are followed.
+  /// A DFA state: a set of NFA states, in the order in which they are followed, and the class of
+  /// the preceding byte.
   @SuppressWarnings("ArrayRecordComponent") // compared by its content, and never changed
   private record Reached(int[] members, Side before) {
     @Override
@@ -46,20 +47,20 @@ final class EdgeFinder implements LinePattern.Finder {
   private final List<State> states;
   private final int begin;
   private final byte[] kinds;
-  private final int lineEnd; // the kind of the end of a line
+  private final int lineEnd; // the byte class that stands for the end of a line
 
   private final Map<Reached, Integer> numbers = new HashMap<>();
   private final List<Reached> sets = new ArrayList<>();
   private final List<int[]> next = new ArrayList<>();
   private int members;
 
-  // Used while states are followed without a byte.
+  // Working state for following empty transitions.
   private final int[] seen;
   private int round;
   private final int[] pending;
   private int pendingCount;
 
-  // Used while matching parts are searched.
+  // Working state for locating matches within a line.
   private Targets now = new Targets();
   private Targets then = new Targets();
   private int partFrom;
@@ -100,7 +101,7 @@ final class EdgeFinder implements LinePattern.Finder {
     return to == MATCHES;
   }
 
-  /// The set after `b`, or [#MATCHES] when there is a match before it.
+  /// Returns the DFA state after the byte `b`, or [#MATCHES] if a match ends just before that byte.
   private int step(int set, byte b) {
     Targets targets = new Targets();
     targets.on = b & 0xff;
@@ -136,9 +137,10 @@ final class EdgeFinder implements LinePattern.Finder {
     return sets.size() - 1;
   }
 
-  /// Follows all states of a set, and a match that begins here.
+  /// Follows the empty transitions from every NFA state in `reached`, and from the start state,
+  /// since a match may begin here.
   ///
-  /// @return whether there is a match that ends here
+  /// @return whether a match ends at this position
   private boolean follow(Reached reached, Side side, Targets targets) {
     round++;
     boolean found = false;
@@ -149,10 +151,10 @@ final class EdgeFinder implements LinePattern.Finder {
     return found;
   }
 
-  /// Follows a state as far as possible without a byte. Skips states that were already followed in
-  /// this round.
+  /// Follows all empty transitions from one NFA state, skipping states already visited in this
+  /// round.
   ///
-  /// @return whether there is a match that ends here
+  /// @return whether a match ends at this position
   private boolean follow(int from, Side before, Side side, Targets targets) {
     boolean found = false;
     push(from);
@@ -185,7 +187,8 @@ final class EdgeFinder implements LinePattern.Finder {
     }
   }
 
-  /// The states after a byte.
+  /// Collects the NFA states reached by consuming one byte, each with the offset at which its match
+  /// began.
   private static final class Targets {
     private int on = -1;
     private int[] states = new int[8];
@@ -220,7 +223,8 @@ final class EdgeFinder implements LinePattern.Finder {
     }
   }
 
-  /// Finds the first match at or after `from`, and of several with the same start the longest.
+  /// Finds the leftmost match at or after `from`, choosing the longest if several start at the same
+  /// offset.
   private boolean findFirst(byte[] bytes, int start, int end, int from) {
     partFrom = -1;
     now.count = 0;
@@ -230,8 +234,8 @@ final class EdgeFinder implements LinePattern.Finder {
       then.count = 0;
       then.on = at == end ? -1 : bytes[at] & 0xff;
       round++;
-      // In the order of their starts, because the earliest one keeps a state that others also
-      // reach.
+      // Follow states in order of their start offsets, so that the earliest match claims any state
+      // that several matches reach.
       for (int i = 0; i < now.count && (partFrom < 0 || now.begins[i] <= partFrom); i++) {
         then.begin = now.begins[i];
         if (follow(now.states[i], before, side, then)) {

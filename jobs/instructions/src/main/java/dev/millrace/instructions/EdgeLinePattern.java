@@ -7,25 +7,26 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 
-/// An expression with the word edges `\<` and `\>`, which RE2 can't express. An edge depends on the
-/// byte before a position *and* on the byte after it, and neither of them has to be a part of the
-/// match. The expression is compiled to a nondeterministic automaton (Thompson 1968).
+/// A regular expression that contains the word boundaries `\<` or `\>`, which RE2 can't express. A
+/// boundary depends on the bytes both before and after a position, and neither byte has to be part
+/// of the match. The expression is compiled to a nondeterministic finite automaton (NFA; Thompson
+/// 1968).
 final class EdgeLinePattern implements LinePattern {
-  /// The most states of an automaton. Nested repetitions multiply.
+  /// The maximum number of NFA states. Nested repetitions multiply the number.
   static final int MAX_STATES = 10_000;
 
   /// A state of the automaton.
   sealed interface State {
-    /// Continues after one byte of a set.
+    /// Consumes one byte that is in `set`.
     record Step(BitSet set, int next) implements State {}
 
-    /// Continues without a byte, but only at some positions.
+    /// An empty transition that is taken only if the assertion `at` holds at the current position.
     record Pass(At at, int next) implements State {}
 
-    /// Continues without a byte, in both ways.
+    /// Two empty transitions, both of which are followed.
     record Fork(int one, int other) implements State {}
 
-    /// The end of a match.
+    /// The accepting state.
     record Found() implements State {}
   }
 
@@ -52,8 +53,9 @@ final class EdgeLinePattern implements LinePattern {
     return new EdgeFinder(states, begin, kinds);
   }
 
-  /// The kind of each byte, from 0. Bytes that no state distinguishes have the same kind. (There
-  /// are at most 256 kinds, as unsigned bytes.)
+  /// Assigns each byte an equivalence class ("kind"), numbered from 0. Bytes that no state
+  /// distinguishes share a class. There are at most 256 classes, which are stored as unsigned
+  /// bytes.
   private static byte[] kinds(List<State> states) {
     List<BitSet> sets = new ArrayList<>();
     BitSet words = new BitSet();
@@ -66,7 +68,7 @@ final class EdgeLinePattern implements LinePattern {
         sets.add(step.set());
       }
     }
-    // Each set splits the kinds so far.
+    // Each set refines the classes found so far.
     int[] kinds = new int[256];
     int count = 1;
     for (BitSet set : sets) {

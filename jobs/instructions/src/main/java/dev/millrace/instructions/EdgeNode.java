@@ -3,12 +3,12 @@ package dev.millrace.instructions;
 import java.util.BitSet;
 import java.util.List;
 
-/// A part of an expression, as a tree. Immutable.
+/// A node in the syntax tree of a regular expression that has word boundaries. Immutable.
 sealed interface EdgeNode {
-  /// One byte of a set. The set must not be changed.
+  /// Matches one byte in `set`. The set must not be modified.
   record Bytes(BitSet set) implements EdgeNode {}
 
-  /// The empty text, only at some positions.
+  /// A zero-width assertion, such as an anchor or a word boundary.
   record Place(At at) implements EdgeNode {}
 
   record Sequence(List<EdgeNode> parts) implements EdgeNode {
@@ -30,7 +30,7 @@ sealed interface EdgeNode {
     static final int ANY = -1;
   }
 
-  /// Kinds of positions in a line.
+  /// The kinds of zero-width assertion.
   enum At {
     LINE_BEGIN,
     LINE_END,
@@ -39,10 +39,10 @@ sealed interface EdgeNode {
     WORD_EDGE,
     NO_WORD_EDGE;
 
-    /// Whether a position is of this kind.
+    /// Whether this assertion holds at a position.
     ///
-    /// @param before of the byte before it
-    /// @param next of the byte after it
+    /// @param before the class of the byte before the position
+    /// @param next the class of the byte after the position
     boolean holds(Side before, Side next) {
       boolean wordBefore = before == Side.WORD;
       boolean wordNext = next == Side.WORD;

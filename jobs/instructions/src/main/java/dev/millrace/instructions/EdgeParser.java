@@ -12,7 +12,7 @@ final class EdgeParser {
   private static final int BYTES = 256;
   private static final int HEX = 16;
 
-  /// The most nested groups. The parser recurses as deep.
+  /// The maximum nesting depth of groups, which also bounds the parser's recursion.
   private static final int DEEPEST = 500;
 
   private final String regex;

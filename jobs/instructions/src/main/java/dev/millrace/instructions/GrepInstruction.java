@@ -23,8 +23,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds lines. The answer is the same as that of GNU `grep -a` with LC_ALL=C. Patterns are basic
-/// regular expressions ([BasicRegex]). See decision 8.
+/// Finds matching lines. The output is the same as that of GNU `grep -a` with LC_ALL=C. Patterns
+/// are basic regular expressions ([BasicRegex]). See decision 8.
 public final class GrepInstruction implements Instruction {
   private static final InstructionInfo INFO =
       new InstructionInfo(
@@ -90,7 +90,8 @@ public final class GrepInstruction implements Instruction {
   private record Printing(boolean invert, boolean count, boolean number, boolean parts) {}
 
   private record GrepCall(LineSearch search, Printing options) implements Call {
-    /// A line's number depends on all lines before it.
+    /// Inputs can't be split when line numbers are printed, because a line's number depends on all
+    /// earlier lines.
     @Override
     public Split split() {
       return options.number && !options.count ? new Split.WholeFile() : new Split.Lines();
@@ -101,7 +102,8 @@ public final class GrepInstruction implements Instruction {
       return options.count ? new Combine.Aggregate(this::reduce) : new Combine.ConcatenateInOrder();
     }
 
-    /// A line's number counts from the beginning of its input.
+    /// Line numbers restart for each input, so they don't prevent reuse at a different position in
+    /// the job.
     @Override
     public Optional<Bytes> moved(Bytes state, int by) {
       return Optional.of(SegmentStates.moved(state, SEGMENT_BYTES, by));
@@ -203,9 +205,10 @@ public final class GrepInstruction implements Instruction {
       numberedTo = 0;
     }
 
-    /// Prints all lines in a part of the block.
+    /// Selects all lines in a range of the block, and prints them if the options call for whole
+    /// lines.
     ///
-    /// @return their number
+    /// @return the number of lines
     long all(int from, int to) throws IOException {
       long count = 0;
       for (int start = from; start < to; ) {

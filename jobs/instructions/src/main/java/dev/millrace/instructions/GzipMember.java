@@ -27,7 +27,8 @@ final class GzipMember implements Unpacker.Reader {
   private final CRC32 crc = new CRC32();
   private long length;
 
-  /// The next member in `source`. Reading it moves `source` to its end, and past zeros after it.
+  /// Opens the next member in `source`. Reading the member advances `source` past its end and past
+  /// any zero padding.
   GzipMember(CompressedSource source, Inflater inflater) {
     this.source = source;
     this.inflater = inflater;

@@ -15,8 +15,8 @@ import dev.millrace.program.TaskContext;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/// Prints the beginning of each input. The answer is the same as that of GNU `head`. It reads at
-/// most one buffer more than it prints.
+/// Prints the beginning of each input. The output is the same as that of GNU `head`. At most one
+/// buffer more is read than is printed.
 public final class HeadInstruction implements Instruction {
   private static final int USUAL_LINES = 10;
 
@@ -42,7 +42,7 @@ public final class HeadInstruction implements Instruction {
     return INFO;
   }
 
-  /// The last option decides.
+  /// If several counts are given, the last one wins.
   @Override
   public Call call(Options options) {
     HeadCall call = new HeadCall(true, USUAL_LINES);

@@ -11,14 +11,14 @@ import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a segment as blocks of whole lines, each in one array. A slot keeps this object for its
-/// tasks. Not thread-safe.
+/// Reads a segment as blocks of whole lines, with each block in a single array. Successive tasks in
+/// a slot reuse this object. Not thread-safe.
 ///
-/// A read has 1 MiB and ends at a multiple of 1 MiB, which is fastest. The line at the cut is moved
-/// to the beginning of the array before the next read.
+/// Reads are 1 MiB long and end at a multiple of 1 MiB, which is fastest. An incomplete last line
+/// is moved to the beginning of the array before the next read.
 final class LineBuffer implements AutoCloseable {
-  /// The longest line. A longer one would take the memory of other tasks, because `grep` holds a
-  /// line up to four times in each slot.
+  /// The maximum line length. A longer line would use other tasks' memory, because `grep` holds up
+  /// to four copies of a line in each slot.
   static final int LONGEST_LINE_BYTES = (int) (8 * ByteUnits.MIB);
 
   private static final int READ_BYTES = (int) ByteUnits.MIB;
@@ -32,13 +32,12 @@ final class LineBuffer implements AutoCloseable {
   private int end;
   private int filled;
 
-  /// Processes lines.
   @FunctionalInterface
   interface LineUse {
-    /// Processes one line. It is called in the order of the lines.
+    /// Processes one line. Lines are passed in order.
     ///
-    /// @param end of the line's text, without its line feed
-    /// @param position of the line's first byte in the segment
+    /// @param end the end of the line's text, excluding its line feed
+    /// @param position the offset of the line's first byte in the segment
     void line(byte[] bytes, int start, int end, long position) throws IOException;
   }
 
@@ -123,7 +122,8 @@ final class LineBuffer implements AutoCloseable {
     bytes = Arrays.copyOf(bytes, Math.min(2 * bytes.length, LONGEST_LINE_BYTES));
   }
 
-  /// The array with the block from index 0 on. Valid until the next block.
+  /// The array that holds the current block, starting at index 0. It is valid until the next block
+  /// is read.
   byte[] bytes() {
     return bytes;
   }
@@ -133,7 +133,8 @@ final class LineBuffer implements AutoCloseable {
     return end;
   }
 
-  /// The index after the line at `from`: after its line feed, or the end of the block.
+  /// Returns the index just after the line feed of the line at `from`, or the end of the block if
+  /// there is none.
   int lineEnd(int from) {
     for (int i = from; i < end; i++) {
       if (bytes[i] == lineEnd) {
@@ -150,7 +151,7 @@ final class LineBuffer implements AutoCloseable {
     return bytes[after - 1] == lineEnd ? after - 1 : after;
   }
 
-  /// The start of the line at `at`.
+  /// Returns the start of the line that contains index `at`, searching back no further than `from`.
   int lineStart(int at, int from) {
     int start = at;
     while (start > from && bytes[start - 1] != lineEnd) {

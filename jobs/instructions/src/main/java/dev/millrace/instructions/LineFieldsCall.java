@@ -9,13 +9,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/// `cut` with a line feed as the delimiter. The whole input is one line, and its fields are the
-/// lines. The line feed at the end of the input is not a delimiter. So `cut -d $'\n' -f 2` prints
-/// the second line.
+/// Implements `cut` with a line feed as the field delimiter. The whole input is treated as one
+/// record whose fields are its lines, so `cut -d $'\n' -f 2` prints the second line. A line feed at
+/// the very end of the input is not a delimiter.
 ///
-/// An input with a single line has no delimiter, or only the line feed at its end, which does not
-/// count. The result of `cut` then depends on when it looks for a delimiter, and that depends on
-/// whether the first field is wanted.
+/// An input with a single line therefore has no delimiter. The output of GNU `cut` then depends on
+/// when it looks for a delimiter, which in turn depends on whether the first field is selected.
 record LineFieldsCall(CutList list, Bytes between, byte lineEnd, boolean delimitedOnly)
     implements Call {
 
@@ -26,7 +25,7 @@ record LineFieldsCall(CutList list, Bytes between, byte lineEnd, boolean delimit
 
   @Override
   public Optional<Bytes> moved(Bytes state, int by) {
-    return Optional.of(state); // the empty one
+    return Optional.of(state); // the state is always empty
   }
 
   @Override

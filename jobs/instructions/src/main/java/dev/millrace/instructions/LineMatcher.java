@@ -4,10 +4,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
 
-/// Finds the matching lines of a block. Not thread-safe.
+/// Finds the matching lines in a block. Not thread-safe.
 ///
-/// Searching for a text is many times faster than matching an expression. So when every match
-/// contains a certain text, the expression is matched only with lines that contain this text.
+/// Searching for a literal string is many times faster than matching a regular expression. When
+/// every match must contain a certain string, the expression is therefore tried only on lines that
+/// contain it.
 final class LineMatcher {
   private final LineSearch search;
   private final LineBuffer block;
@@ -22,7 +23,7 @@ final class LineMatcher {
     this.finder = search.pattern().finder();
   }
 
-  /// Notes that the buffer has another block.
+  /// Must be called whenever the buffer has moved to another block.
   void newBlock() {
     search.literal().ifPresent(_ -> text = characters());
   }
@@ -64,8 +65,8 @@ final class LineMatcher {
     return finder.matches(block.bytes(), start, block.textEnd(block.lineEnd(start)));
   }
 
-  /// Passes on the matching parts of the line at `start`: leftmost and longest first, without empty
-  /// ones.
+  /// Passes each non-empty match in the line at `start` to `use`, following the leftmost-longest
+  /// rule.
   void parts(int start, LinePattern.PartUse use) throws IOException {
     finder.parts(block.bytes(), start, block.textEnd(block.lineEnd(start)), use);
   }

@@ -2,19 +2,19 @@ package dev.millrace.instructions;
 
 import java.io.IOException;
 
-/// An expression for matching lines. Immutable and thread-safe.
+/// A compiled regular expression for matching lines. Immutable and thread-safe.
 interface LinePattern {
-  /// A matcher for this expression. Not thread-safe.
+  /// Returns a new matcher for this expression. The matcher is not thread-safe.
   Finder finder();
 
   /// Matches lines with one expression.
   interface Finder {
-    /// Whether a part of the line matches.
+    /// Whether any part of the line matches.
     ///
-    /// @param end of the line's text, without its line feed
+    /// @param end the end of the line's text, excluding its line feed
     boolean matches(byte[] bytes, int start, int end);
 
-    /// Passes on the matching parts of the line: leftmost and longest first, without empty ones.
+    /// Passes each non-empty match in the line to `use`, following the leftmost-longest rule.
     void parts(byte[] bytes, int start, int end, PartUse use) throws IOException;
   }
 

@@ -7,18 +7,19 @@ import dev.millrace.instructions.BasicRegex.BadPatternException;
 import dev.millrace.instructions.BasicRegex.Translation;
 import java.util.Optional;
 
-/// A search for lines. Immutable and thread-safe.
+/// The compiled form of grep's patterns. Immutable and thread-safe.
 ///
-/// @param literal a text that every matching line contains, if there is one; in lower case when
+/// @param literal a string that every matching line contains, if there is one; in lower case when
 ///   case is ignored
-/// @param literalIsAll whether every line with this text matches
-/// @param pattern matches the lines
+/// @param literalIsAll whether every line that contains the literal matches, so that `pattern` need
+///   not be tried
+/// @param pattern the expression that lines are matched against
 record LineSearch(
     boolean ignoreCase, Optional<String> literal, boolean literalIsAll, LinePattern pattern) {
   private static final String SPECIAL = "[\\\\\\[.*^$]";
 
-  /// @param patterns separated by line feeds, as for `grep`
-  /// @param fixed whether they are plain texts and not expressions
+  /// @param patterns one or more patterns, separated by line feeds as for `grep`
+  /// @param fixed whether the patterns are literal strings instead of regular expressions
   static LineSearch of(String patterns, boolean fixed, boolean ignoreCase)
       throws BadPatternException {
     String characters = new String(patterns.getBytes(UTF_8), ISO_8859_1);

@@ -14,8 +14,8 @@ final class PatternCost {
   /// The largest repetition, and the largest product of nested repetitions.
   static final int MAX_REPEATS = 1000;
 
-  /// The most steps of all patterns in a search. A list of words with 128 KiB, the longest argument
-  /// on Linux, stays below it.
+  /// The maximum number of steps for all patterns in a search. A word list of 128 KiB, the longest
+  /// argument that Linux allows, stays below this limit.
   static final int MAX_STEPS = 150_000;
 
   static final int MAX_DEPTH = 1000;
@@ -23,13 +23,13 @@ final class PatternCost {
   /// The longest pattern. The compilation time grows with the square of its length.
   static final int MAX_CHARACTERS = 16_384;
 
-  /// The most escaped characters and ends of ranges in all patterns of a search. The parsing time
-  /// grows with their number multiplied by the total length.
+  /// The maximum number of escaped characters and range endpoints in all patterns of a search.
+  /// Parsing time grows with their number multiplied by the total length.
   static final int MAX_ESCAPES = 20_000;
 
-  /// The cost of one atom or several atoms.
+  /// The cost of an atom or a sequence of atoms.
   ///
-  /// @param copies the largest product of nested repetitions in it
+  /// @param copies the largest product of nested repetition counts within it
   private record Cost(long steps, long copies, int depth) {
     static final Cost NONE = new Cost(0, 1, 0);
     static final Cost ATOM = new Cost(1, 1, 0);

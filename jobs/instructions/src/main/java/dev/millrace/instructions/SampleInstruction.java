@@ -77,7 +77,8 @@ public final class SampleInstruction implements Instruction {
       }
     }
 
-    /// A number from 0 to 1, without 1.
+    /// Returns a pseudo-random number in the range from 0 inclusive to 1 exclusive, determined by
+    /// the seed and the line's position.
     private double number(Place place) {
       long mixed = mix(mix(seed + 1L) ^ mix(place.input() + 0x9e3779b97f4a7c15L) ^ place.offset());
       return (mixed >>> 11) * UNIT;

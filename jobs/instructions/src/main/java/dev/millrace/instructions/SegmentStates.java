@@ -3,8 +3,8 @@ package dev.millrace.instructions;
 import dev.millrace.base.Bytes;
 import java.nio.ByteBuffer;
 
-/// States of pieces that consist of one record for each segment. Each record begins with the number
-/// of its input (4 bytes).
+/// Helpers for piece states that consist of one fixed-size record per segment. Each record begins
+/// with the index of its input (4 bytes).
 final class SegmentStates {
   private SegmentStates() {}
 

@@ -9,12 +9,12 @@ import dev.millrace.program.TaskContext;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/// Cuts one input into files. One task reads the input once, because the file of a line depends on
-/// all lines before it. An empty input gives no file.
+/// Splits one input into files. A single task reads the whole input, because the file that a line
+/// goes to depends on all earlier lines. An empty input produces no files.
 ///
-/// @param count the number of lines or bytes in a file
+/// @param count the number of lines or bytes per file
 record SplitCall(By by, long count, SplitNames.Form names) implements Call {
-  /// The rule for the end of a file.
+  /// Determines where each output file ends.
   enum By {
     /// A part ends after `count` lines.
     LINES,
@@ -51,7 +51,7 @@ record SplitCall(By by, long count, SplitNames.Form names) implements Call {
     return Bytes.EMPTY;
   }
 
-  /// A part of the input in memory. All positions are positions in the input.
+  /// A buffered window over the input. All positions are offsets in the input.
   private static final class Window {
     private final PieceInput input;
     private final Segment segment;
@@ -83,7 +83,7 @@ record SplitCall(By by, long count, SplitNames.Form names) implements Call {
       return to;
     }
 
-    /// @return the end of the lines
+    /// @return the position just after the last line written
     long writeLines(long from, long lines, OutputStream output) throws IOException {
       long at = from;
       for (long left = lines; left > 0 && at < size; ) {
@@ -118,7 +118,8 @@ record SplitCall(By by, long count, SplitNames.Form names) implements Call {
       return from + length;
     }
 
-    /// Reads a part into memory, and as many of the following bytes as fit.
+    /// Ensures that the given range is buffered, reading ahead into the rest of the buffer where
+    /// possible.
     private void hold(long from, long to) {
       if (from >= start && to <= start + filled) {
         return;

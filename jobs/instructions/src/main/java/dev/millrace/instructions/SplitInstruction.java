@@ -11,7 +11,7 @@ import dev.millrace.program.Instruction;
 import java.util.List;
 import java.util.OptionalLong;
 
-/// Cuts one input into files with the same contents and names as GNU `split`.
+/// Splits one input into files with the same contents and names as GNU `split` produces.
 public final class SplitInstruction implements Instruction {
   private static final InstructionInfo INFO =
       new InstructionInfo(
@@ -51,7 +51,7 @@ public final class SplitInstruction implements Instruction {
     return parts.call();
   }
 
-  /// The given options.
+  /// Collects the options as they are parsed, and builds the call.
   private static final class Parts {
     private boolean cut;
     private By by = By.LINES;

@@ -3,18 +3,18 @@ package dev.millrace.instructions;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 
-/// Makes the file names of GNU `split`: `xaa`, `xab` … Not thread-safe.
+/// Generates the file names of GNU `split`: `xaa`, `xab` and so on. Not thread-safe.
 ///
-/// Suffixes grow when no length was given. The last letter never begins a suffix, but marks one
-/// that is longer by two. So `xyz` is followed by `xzaaa`, and `xzyzz` by `xzzaaaa`. In this way
-/// the names stay in order.
+/// If no length was given, suffixes grow as needed. The last letter of the alphabet never begins a
+/// normal suffix, but marks one that is two characters longer. For example, `xyz` is followed by
+/// `xzaaa`, and `xzyzz` by `xzzaaaa`. This keeps the names in sorted order.
 final class SplitNames {
   private static final int USUAL_LENGTH = 2;
 
-  /// The form of the names.
+  /// The format of the file names.
   ///
-  /// @param length of the suffix; 0 for a suffix that begins with 2 letters and grows
-  /// @param digits whether it has digits instead of letters
+  /// @param length the suffix length; 0 for a suffix that starts with 2 characters and grows
+  /// @param digits whether the suffix uses digits instead of letters
   /// @param additional the text after the suffix
   record Form(String prefix, int length, boolean digits, String additional) {}
 

@@ -16,7 +16,7 @@ final class SplitSize {
 
   private SplitSize() {}
 
-  /// The size, at least 1. Absent when the text is not a size, or when it is above 2^63-1.
+  /// Parses a size of at least 1. Returns empty if the text is not a valid size or exceeds 2^63-1.
   static OptionalLong parse(String text) {
     return parse(text, 1);
   }

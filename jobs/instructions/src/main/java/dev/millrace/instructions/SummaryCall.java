@@ -7,7 +7,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/// A call whose pieces only return states, from which one summary of each input is printed.
+/// A call whose pieces write no output and only return states, from which a summary of each input
+/// is printed.
 interface SummaryCall extends Call {
   /// Prints the summaries from the results of all pieces, which are in the order of the input.
   void reduce(List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream answer)

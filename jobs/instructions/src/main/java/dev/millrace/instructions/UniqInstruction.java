@@ -15,8 +15,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 
-/// Prints one line for each run of equal lines. The answer is the same as that of GNU `uniq` with
-/// LC_ALL=C for each single input.
+/// Prints one line for each run of equal lines. For each input, the output is the same as that of
+/// GNU `uniq` with LC_ALL=C.
 public final class UniqInstruction implements Instruction {
   private static final InstructionInfo INFO =
       new InstructionInfo(
@@ -63,11 +63,12 @@ public final class UniqInstruction implements Instruction {
     return options.has(name) ? options.number(name) : usual;
   }
 
-  /// The lines that are printed.
+  /// Selects which lines are printed.
   ///
-  /// @param single a line that is not repeated
-  /// @param one one line of a longer run: its last with `others`, and else its first
-  /// @param others the other lines of such a run
+  /// @param single whether to print lines that are not repeated
+  /// @param one whether to print one line of each run of duplicates: the last if `others` is set,
+  ///   otherwise the first
+  /// @param others whether to print the remaining lines of such a run
   private record Printed(boolean single, boolean one, boolean others) {}
 
   /// The part of a line that is compared.

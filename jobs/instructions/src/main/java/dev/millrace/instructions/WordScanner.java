@@ -15,13 +15,15 @@ import java.nio.ByteOrder;
 /// sequence is counted as if white space came before it. [#edges] has the information that is
 /// needed to add up the counts of several sequences.
 final class WordScanner {
-  /// The first byte that is visible or white space is visible, so it continues an open word.
+  /// An edge flag: the first visible or white-space byte is a visible one, so it continues any word
+  /// left open by the previous sequence.
   static final int BEGINS_VISIBLE = 1;
 
-  /// A word is open at the end.
+  /// An edge flag: the sequence ends inside a word.
   static final int ENDS_IN_WORD = 2;
 
-  /// The sequence has a visible or white-space byte. A sequence without one has no effect on words.
+  /// An edge flag: the sequence contains a visible or white-space byte. Otherwise it has no effect
+  /// on the word count.
   static final int DECIDES = 4;
 
   // The algorithm processes eight bytes at a time in one long, without a branch. Each class of

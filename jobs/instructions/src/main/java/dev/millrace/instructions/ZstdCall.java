@@ -68,7 +68,7 @@ record ZstdCall(int level) implements Call {
 
   /// Compresses one frame after another.
   interface FrameSink extends AutoCloseable {
-    /// The largest size of a frame.
+    /// The maximum uncompressed size of a frame.
     long longestBytes();
 
     /// Begins a frame with exactly `sizeBytes` of content.

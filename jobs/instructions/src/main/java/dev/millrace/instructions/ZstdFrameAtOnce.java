@@ -9,12 +9,12 @@ import java.io.OutputStream;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 
-/// Compresses each frame in one call, from memory outside the heap. It takes 17 MiB for each slot.
-/// An arena frees that memory at [#close], whereas a direct buffer would wait for a collection.
+/// Compresses each frame in a single call, using 17 MiB of off-heap memory per slot. An arena frees
+/// that memory in [#close], whereas a direct buffer would have to wait for garbage collection.
 ///
-/// The window is that of the level, 2 MiB at level 3. A window over the whole frame made the output
-/// 4 % smaller, but took 15 to 20 % more time when all cores were busy, because it does not fit
-/// into the caches.
+/// The window size is the level's default, 2 MiB at level 3. A window covering the whole frame
+/// makes the output 4 % smaller, but takes 15 to 20 % longer when all cores are busy, because it
+/// does not fit in the CPU caches.
 final class ZstdFrameAtOnce implements ZstdCall.FrameSink {
   private static final int FRAME_BYTES = (int) (8 * ByteUnits.MIB);
   private static final int STEP_BYTES = (int) (256 * ByteUnits.KIB);

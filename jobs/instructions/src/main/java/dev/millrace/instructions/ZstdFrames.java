@@ -8,9 +8,9 @@ import dev.millrace.program.Unpacker;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 
-/// Decompresses one Zstandard frame (RFC 8878) after another. A slot keeps this object for its
-/// tasks. A frame may need a window of up to 128 MiB, as in the `zstd` tool. This memory is outside
-/// the heap.
+/// Decompresses a sequence of Zstandard frames (RFC 8878). Successive tasks in a slot reuse this
+/// object. As with the `zstd` tool, a frame may need a window of up to 128 MiB, which is allocated
+/// off the heap.
 final class ZstdFrames implements AutoCloseable {
   private static final int STEP_BYTES = (int) (256 * ByteUnits.KIB);
 
@@ -19,7 +19,8 @@ final class ZstdFrames implements AutoCloseable {
   private final ByteBuffer source = memory.allocate(STEP_BYTES).asByteBuffer();
   private final ByteBuffer target = memory.allocate(STEP_BYTES).asByteBuffer();
 
-  /// The plaintext of the next frame in `from`. Reading it moves `from` to the frame's end.
+  /// Returns a reader that decompresses the next frame in `from`, advancing `from` to the frame's
+  /// end.
   Unpacker.Reader open(CompressedSource from) {
     context.reset();
     source.limit(0);

@@ -2,15 +2,17 @@ package dev.millrace.instructions;
 
 import dev.millrace.base.ByteUnits;
 
-/// The requirements in the header of a Zstandard frame (RFC 8878, section 3.1.1.1).
+/// The fields of a Zstandard frame header that say what is needed to decompress the frame (RFC
+/// 8878, section 3.1.1.1).
 ///
 /// ```
 /// magic (4) | descriptor | window, unless the content is one segment | dictionary (0, 1, 2, 4)
 ///           | size of the content (0, 1, 2, 4, 8)
 /// ```
 ///
-/// @param windowBytes how far back the frame refers, which is also the memory for reading it
-/// @param dictionary the number of its dictionary; 0 for none, or for one without a number
+/// @param windowBytes the maximum back-reference distance, which is also the memory needed for
+///   decompression
+/// @param dictionary the dictionary ID; 0 if there is no dictionary or it has no ID
 record ZstdHeader(long windowBytes, long dictionary) {
   /// The largest window, as in the `zstd` tool without `--long`.
   static final long MAX_WINDOW_BYTES = 128 * ByteUnits.MIB;

@@ -15,9 +15,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Reads the arguments of an instruction and checks them against its declaration. The syntax is
-/// that of the standard tools: `-rk2`, `-k 2`, `--key=2`, `--rev`. After `--`, no argument is an
-/// option. Used once, by one thread.
+/// Parses the arguments of an instruction and validates them against its declared options. The
+/// syntax is that of the standard Unix tools: `-rk2`, `-k 2`, `--key=2`, `--rev`. Everything after
+/// `--` is a positional argument, which the code calls a "word". An instance is used once, by one
+/// thread.
 final class Arguments {
   private final InstructionInfo instruction;
   private final KnownOptions known;
@@ -42,7 +43,7 @@ final class Arguments {
     return new Options(instruction.options(), given);
   }
 
-  /// Separates options from words.
+  /// Separates the options from the positional arguments.
   private void sort(List<String> arguments) {
     for (int i = 0; i < arguments.size(); i++) {
       String argument = arguments.get(i);
@@ -84,7 +85,7 @@ final class Arguments {
     return instruction.invalid("argument '" + Text.printable(argument) + "'", "not known");
   }
 
-  /// The declared words that have not been given yet, in order.
+  /// Returns the declared positional arguments that have not been given yet, in order.
   private List<Option> expected(List<Given> given) {
     return options.stream().anyMatch(known::givesPattern)
         ? List.of()
@@ -112,7 +113,8 @@ final class Arguments {
     }
   }
 
-  /// The option that a surplus word is probably another value of.
+  /// Returns the positional choice option that an extra argument was probably meant for, so that
+  /// the error message can name it.
   private Option choice(String word) {
     return instruction.options().stream()
         .filter(option -> option.use() == Use.WORD && option.value() instanceof Value.Choice)

@@ -7,25 +7,26 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 
-/// An instruction with its arguments, ready to run over the pieces of one job. Immutable and
+/// An instruction bound to its arguments, ready to run over the pieces of one job. Immutable and
 /// thread-safe, because many pieces run at the same time.
 ///
-/// The answer must depend only on the arguments, and on the bytes and labels of the inputs. So a
-/// piece can run again on any machine.
+/// The result must depend only on the arguments and on the bytes and labels of the inputs, so that
+/// any piece can be rerun on any machine.
 public interface Call {
-  /// How the input may be cut. This depends only on the arguments. By default it is not cut.
+  /// Returns how the input may be split into pieces. This depends only on the arguments. By
+  /// default, files are not split.
   default Split split() {
     return new Split.WholeFile();
   }
 
-  /// How the answers of the pieces are combined. This depends only on the arguments. By default
-  /// they are concatenated.
+  /// Returns how the outputs of the pieces are combined. This depends only on the arguments. By
+  /// default, they are concatenated.
   default Combine combine() {
     return new Combine.ConcatenateInOrder();
   }
 
-  /// Returns false when the answer may also depend on the clock or on chance. It is then never
-  /// reused.
+  /// Returns false if the result may also depend on the clock or on randomness. Such a result is
+  /// never reused.
   default boolean repeatable() {
     return true;
   }
@@ -40,46 +41,46 @@ public interface Call {
     return this;
   }
 
-  /// The state that a piece would have if its inputs had other positions in the job. With it, a
-  /// later job with the same inputs can reuse the piece instead of running it. Absent when this is
-  /// not possible for the piece. If it is absent for the empty state, it is not possible for any
-  /// piece. This is the default.
+  /// Adjusts the state of a finished piece for a job in which its inputs have different positions,
+  /// so that the later job can reuse the piece instead of running it. Returns empty if the piece
+  /// can't be reused, which is the default. An empty return value for the empty state means that no
+  /// piece can be reused.
   ///
-  /// A call that returns a state promises that its answer for whole inputs depends only on their
-  /// bytes, their labels, and whether the job has one input or several. It must not depend on the
-  /// positions of the inputs, on other inputs, or on how they were cut.
+  /// A call that returns a state promises that its output for whole inputs depends only on their
+  /// bytes, their labels, and whether the job has one input or several. The output must not depend
+  /// on the positions of the inputs, on other inputs, or on how they were split.
   ///
   /// @param by the difference between the new and the old position of each input
   default Optional<Bytes> moved(Bytes state, int by) {
     return Optional.empty();
   }
 
-  /// Whether the answer for an input differs between a job with one input and a job with several.
-  /// If it does not differ, the result for a single input can be reused when more inputs are added.
+  /// Whether the output for an input differs between a job with one input and a job with several.
+  /// If it does not, the result for a single input can be reused when more inputs are added.
   default boolean tellsOneInputFromSeveral() {
     return true;
   }
 
-  /// Whether one task must get all inputs, because they explain each other. [#split] must then be
-  /// [Split.WholeFile].
+  /// Whether a single task must receive all inputs, because they can only be interpreted together.
+  /// [#split] must then be [Split.WholeFile].
   default boolean readsInputsTogether() {
     return false;
   }
 
-  /// Whether the call reads each segment until [PieceInput#read] returns 0, and needs no length
-  /// before that. With `--unpack`, such a call gets segments whose lengths are too large, and every
-  /// other call costs one more pass over the input.
+  /// Whether the call reads each segment until [PieceInput#read] returns 0, without needing its
+  /// length in advance. With `--unpack`, such a call receives segments whose lengths are
+  /// overstated. Any other call costs an extra pass over the input.
   default boolean readsUntilEnd() {
     return false;
   }
 
-  /// Whether its answer is an archive of the inputs. Their labels are then distinct relative paths,
-  /// the markers of folders are inputs too, and the answer depends on [PieceInput#attributes].
+  /// Whether the result is an archive of the inputs. If so, the labels are distinct relative paths,
+  /// folder markers count as inputs, and the result also depends on [PieceInput#attributes].
   default boolean archives() {
     return false;
   }
 
-  /// The highest number of inputs that a job may have, 1 or more.
+  /// The maximum number of inputs that a job may have. At least 1.
   default int mostInputs() {
     return Integer.MAX_VALUE;
   }
@@ -90,8 +91,9 @@ public interface Call {
     return List.of();
   }
 
-  /// A piece as a volunteer may see it. It has the same answer, and the same number of segments.
-  /// Returns nothing when the piece must stay in the cluster.
+  /// Returns the form of a piece that may be sent to a volunteer's PC, or empty if the piece must
+  /// stay in the cluster. The returned input produces the same output and has the same number of
+  /// segments.
   default Optional<PieceInput> forVolunteer(PieceInput input, TaskContext context)
       throws IOException {
     return Optional.of(input);
@@ -104,16 +106,16 @@ public interface Call {
     return Optional.empty();
   }
 
-  /// Processes one piece. The memory use must be limited, whatever the size of the piece. So read a
-  /// part, process it, and write the result before reading more.
+  /// Processes one piece. Memory use must be bounded regardless of the piece's size, so read a
+  /// block, process it, and write its output before reading more.
   ///
-  /// @param output receives this piece's part of the answer. Use it only on the task's thread and
-  ///   until the task ends. Do not write to it when answers are aggregated. When the answer
+  /// @param output receives this piece's part of the result. Use it only on the task's thread, and
+  ///   only until the task ends. Do not write to it if results are aggregated. If the result
   ///   consists of files, begin a file first. You need not flush or close it
   /// @return the state that the combining step needs from this piece, at most 1 MiB. [Bytes#EMPTY]
-  ///   when it needs nothing, and when the answer consists of files
-  /// @throws dev.millrace.base.MillraceException BAD_INPUT when the instruction can't process the
+  ///   if that step needs nothing, or if the result consists of files
+  /// @throws dev.millrace.base.MillraceException BAD_INPUT if the instruction can't process the
   ///   input. The job fails with this message, which names the input
-  /// @throws IOException from `output`
+  /// @throws IOException if writing to `output` fails
   Bytes run(PieceInput input, OutputStream output, TaskContext context) throws IOException;
 }

@@ -5,32 +5,33 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/// How the answers of the pieces are combined into the answer of the job.
+/// Describes how the outputs of the pieces are combined into the job's result.
 public sealed interface Combine {
-  /// The answers are concatenated in order. This costs nothing, because no bytes are copied. The
-  /// beginning of the answer can be read while later pieces still run.
+  /// The outputs are concatenated in order. This costs nothing, because no bytes are copied. The
+  /// beginning of the result can be read while later pieces are still running.
   record ConcatenateInOrder() implements Combine {}
 
-  /// One more task computes the answer from the states that the pieces returned.
+  /// One additional task computes the result from the states that the pieces returned.
   record Aggregate(Reduction reduction) implements Combine {}
 
-  /// The answers are not combined: each task writes files ([TaskContext#beginFile]). When all tasks
-  /// have finished, the files are published together below the job's output key. If two tasks write
-  /// a file with the same name, the job fails. A job can write up to
+  /// The outputs are not combined. Instead, each task writes files ([TaskContext#beginFile]), which
+  /// are published together under the job's output key when all tasks have finished. If two tasks
+  /// write a file with the same name, the job fails. A job can write up to
   /// [dev.millrace.model.catalog.CatalogCommand.PublishFiles#FILES] files.
   record Files() implements Combine {}
 
-  /// Further stages compute the answer. Their tasks run on slots, like the pieces. The concatenated
-  /// outputs of the last stage are the answer.
+  /// Further stages compute the result. Their tasks run in worker slots, like the pieces. The
+  /// result is the concatenated output of the last stage.
   record Stages(StagePlan plan) implements Combine {}
 
-  /// Computes the answer from the states and counters of the pieces.
+  /// Computes a job's result from the states and counters of its pieces.
   interface Reduction {
-    /// Writes the answer. The states of all pieces are in memory at the same time. A cancelled job
-    /// stops when this method writes. Only the counters and states in `results` are useful here.
+    /// Writes the job's result. The states of all pieces are in memory at the same time. If the job
+    /// is cancelled, it stops at this method's next write. Only the counters and states in
+    /// `results` are meaningful here.
     ///
-    /// @param inputs all inputs, in the order of the job
-    /// @param results the results in the order of the pieces, which cover the concatenated inputs
+    /// @param inputs all inputs, in job order
+    /// @param results the task results in piece order. The pieces cover the concatenated inputs
     ///   exactly
     void reduce(List<InputFile> inputs, List<TaskResult> results, OutputStream answer)
         throws IOException;
@@ -38,6 +39,6 @@ public sealed interface Combine {
 
   /// One input of the job.
   ///
-  /// @param label its name in answers; empty when it has no name
+  /// @param label the name under which the input appears in results; empty if it has no name
   record InputFile(String label, long sizeBytes) {}
 }

@@ -5,14 +5,15 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.ObjectKey;
 
-/// The names that files of an answer may have: relative paths of plain names. So each file is below
-/// the job's output as a key, and below a folder when the answer is fetched into one.
+/// Validates the names of a job's output files. A name must be a relative path without empty, `.`
+/// or `..` components. This keeps each file's key under the job's output prefix, and keeps the file
+/// inside the destination folder when the result is downloaded.
 public final class FileNames {
   private FileNames() {}
 
-  /// The key of a file.
+  /// Validates the name of an output file and returns its key.
   ///
-  /// @param prefix of the job's output, without the `/` after it
+  /// @param prefix the job's output key, without a trailing `/`
   /// @throws MillraceException INVALID_KEY, naming the file
   public static ObjectKey key(ObjectKey prefix, String name) {
     if (name.isEmpty()) {

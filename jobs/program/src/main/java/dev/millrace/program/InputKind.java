@@ -1,7 +1,7 @@
 package dev.millrace.program;
 
-/// What a worker finds when it looks at the input of a command. Tasks count the inputs of each
-/// kind, so that the job can say how it was cut.
+/// The format that a worker detects in a command's input. Tasks count the inputs of each kind, so
+/// that the job can report how its input was split.
 public enum InputKind {
   LINES("text, split at line breaks"),
   CSV("a CSV table, split between rows"),
@@ -19,7 +19,7 @@ public enum InputKind {
   /// The input is compressed by gzip or zstd.
   COMPRESSED("compressed, not split; use --unpack to decompress it for the command"),
 
-  /// The input is compressed by a method that Millrace can't unpack.
+  /// The input is compressed in a format that Millrace can't unpack.
   ARCHIVE("compressed, not split"),
   BINARY("binary, not split");
 
@@ -29,12 +29,12 @@ public enum InputKind {
     this.words = words;
   }
 
-  /// The name of its counter in the result of a task.
+  /// The name of the task counter that counts inputs of this kind.
   public String counter() {
     return "inputs " + name();
   }
 
-  /// Whether this kind of input has lines that end with the byte 10.
+  /// Whether this kind of input consists of lines that end with a newline byte.
   public boolean text() {
     return switch (this) {
       case LINES, CSV, FASTA, FASTQ, SDF, VCF, SAM, ONE_RECORD, DOCUMENT -> true;

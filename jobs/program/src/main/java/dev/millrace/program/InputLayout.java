@@ -4,16 +4,16 @@ import dev.millrace.base.Check;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The position of each input when all inputs are concatenated. Immutable.
+/// Maps between a job's individual inputs and byte positions in their concatenation. Immutable.
 public final class InputLayout {
-  private final long[]
-      starts; // one more than there are inputs: the last one is the end of all inputs
+  private final long[] starts; // the start of each input, followed by the end of the last
   private final List<String> labels;
   private final int groupSize;
 
   /// @param sizesBytes the size of each input, 0 or more
   /// @param labels the label of each input
-  /// @param groupSize this many neighbours always belong to one piece, as whole inputs
+  /// @param groupSize the number of consecutive inputs that are always kept whole and in the same
+  ///   piece
   public InputLayout(List<Long> sizesBytes, List<String> labels, int groupSize) {
     Check.that(
         labels.size() % groupSize == 0, "%d inputs in groups of %d", labels.size(), groupSize);
@@ -46,7 +46,7 @@ public final class InputLayout {
     return starts[labels.size()];
   }
 
-  /// Returns the layout in which each group is one input, for cutting.
+  /// Returns a layout that treats each group as a single input, for splitting into pieces.
   public InputLayout groups() {
     if (groupSize == 1) {
       return this;
@@ -60,8 +60,8 @@ public final class InputLayout {
     return new InputLayout(sizes, firstLabels, 1);
   }
 
-  /// The first input that ends after `position`, or begins at or after it. The number of inputs
-  /// when there is none.
+  /// Returns the index of the first input that ends after `position`, or begins at or after it.
+  /// Returns the number of inputs if there is none.
   public int inputAt(long position) {
     int low = 0;
     int high = inputs();
@@ -76,8 +76,9 @@ public final class InputLayout {
     return low;
   }
 
-  /// The part of each input that belongs to `piece`. An empty input belongs to the piece that
-  /// contains the byte after it, or to the last piece, unless its group has bytes.
+  /// Returns the part of each input that belongs to `piece`. An empty input belongs to the piece
+  /// that contains the next byte, or to the last piece if no byte follows. If its group is not
+  /// empty, it stays with the group instead.
   public List<Segment> segments(Piece piece) {
     List<Segment> segments = new ArrayList<>();
     boolean last = piece.end() == totalBytes();

@@ -4,21 +4,21 @@ import dev.millrace.model.InstructionInfo;
 import dev.millrace.plugin.Options;
 import java.util.List;
 
-/// A Java program that runs inside the worker. It comes with Millrace, or it is the instruction of
-/// a plug-in with guards around it. `ServiceLoader` finds the instructions that come with Millrace.
-/// Stateless and thread-safe.
+/// A Java program that runs inside the worker. It is either built into Millrace and found by
+/// `ServiceLoader`, or a guarded wrapper around a plug-in's instruction. Stateless and thread-safe.
 public interface Instruction {
-  /// The instruction's name, its options and its help texts. Always the same.
+  /// Returns the instruction's name, options and help texts, which never change.
   InstructionInfo info();
 
-  /// The version of its answers. It must increase whenever the same arguments and the same input
-  /// give another answer than before. Then no one gets an answer that an older version recorded.
+  /// The version of the instruction's behaviour. Increase it whenever the same arguments and input
+  /// produce a different result than before, so that results recorded by an older version are not
+  /// reused.
   default long semantics() {
     return 1;
   }
 
-  /// Creates a call from the given options. This happens before any part of the job exists, and
-  /// again when a node continues the job after a restart. The result must then be the same.
+  /// Creates a call from the given options. This is called before the job is created, and again
+  /// when a node resumes the job after a restart. Both calls must return the same result.
   ///
   /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT. The message names the option and
   ///   says what to do

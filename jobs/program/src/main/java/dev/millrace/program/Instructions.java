@@ -31,7 +31,7 @@ public final class Instructions {
     this.leftOut = List.copyOf(leftOut);
   }
 
-  /// All instructions on the class path. These are the ones that come with Millrace.
+  /// Loads the built-in instructions from the class path.
   public static Instructions load() {
     return new Instructions(
         ServiceLoader.load(Instruction.class, Instruction.class.getClassLoader()).stream()
@@ -59,10 +59,10 @@ public final class Instructions {
     return byName.containsKey(name);
   }
 
-  /// The instruction of this name.
+  /// Returns the instruction with the given name.
   ///
-  /// @throws MillraceException NO_SUCH_PROGRAM. The message says why its plug-in was left out, or
-  ///   names the most similar instruction, or all instructions
+  /// @throws MillraceException NO_SUCH_PROGRAM. The message says why the instruction's plug-in was
+  ///   skipped, suggests the most similar instruction, or lists all instructions
   public Instruction find(String name) {
     Instruction found = byName.get(name);
     if (found != null) {

@@ -6,17 +6,19 @@ import java.io.OutputStream;
 /// An instruction that can sort lines for a command that reduces them by key. The key of a line is
 /// its text before the first separator. Thread-safe.
 public interface KeySorter {
-  /// Returns a call that sorts the lines of its input by their bytes, and divides them into ranges
-  /// of whole keys. Its answer is what `reducer` writes for each range, in order.
+  /// Returns a call that sorts its input lines bytewise and partitions them into ranges, keeping
+  /// all lines of a key in one range. The call's result is the output of `reducer` for each range,
+  /// in order.
   ///
-  /// @param separator one ASCII character, or empty if the user left the default, a tab
+  /// @param separator one ASCII character, or empty for the default, a tab
   Call byKey(String separator, Reducer reducer);
 
-  /// Computes the answer for one range of keys.
+  /// Computes the output for one range of keys.
   interface Reducer {
-    /// Writes the result for these lines.
+    /// Writes the output for these lines.
     ///
-    /// @param range describes the keys for people, such as `keys from 'a' and before 'f'`
+    /// @param range a human-readable description of the keys, such as `keys from 'a' and before
+    ///   'f'`
     void reduce(String range, Lines lines, OutputStream output, TaskContext context)
         throws IOException;
   }

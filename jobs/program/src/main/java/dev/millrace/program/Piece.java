@@ -4,7 +4,7 @@ import dev.millrace.base.Check;
 
 /// A range of the concatenated inputs that one task processes.
 ///
-/// @param task the position in the order of the answer, from 0
+/// @param task the piece's zero-based position in the output order
 /// @param offset the position of the first byte in the concatenated inputs
 /// @param lengthBytes 0 only when all inputs are empty
 public record Piece(int task, long offset, long lengthBytes) {

@@ -15,45 +15,45 @@ public interface PieceInput {
     return segments().stream().mapToLong(Segment::lengthBytes).sum();
   }
 
-  /// Reads verified bytes of a segment. Sequential reads in large steps are fastest. This method
-  /// also stops a cancelled task and counts the progress.
+  /// Reads verified bytes from a segment. Large sequential reads are fastest. This method also
+  /// checks for cancellation and updates the task's progress.
   ///
   /// @param segment one of [#segments]
-  /// @param position within the segment
-  /// @return the number of bytes that were read: 1 to `length`, often less than `length`; 0 at the
-  ///   segment's end and after it
-  /// @throws dev.millrace.base.MillraceException CANCELLED, CORRUPT_DATA, IO_ERROR or another error
-  ///   of reading. The task must not catch it, because it has failed
+  /// @param position the offset within the segment
+  /// @return the number of bytes read: 1 to `length`, and often less than `length`; 0 at or after
+  ///   the end of the segment
+  /// @throws dev.millrace.base.MillraceException CANCELLED, CORRUPT_DATA, IO_ERROR or another read
+  ///   error. The task has then failed, and must not catch the exception
   int read(Segment segment, long position, byte[] target, int offset, int length);
 
-  /// Reads verified bytes from anywhere in the input that the segment is a part of. A task uses it
-  /// to read a header that explains the rest of the input. Bytes read this way do not count as
+  /// Reads verified bytes from anywhere in the input that contains the segment. A task uses this to
+  /// read a header that describes the rest of the input. Bytes read this way do not count as
   /// progress.
   ///
-  /// @param position within the input
+  /// @param position the offset within the whole input
   int readInput(Segment segment, long position, byte[] target, int offset, int length);
 
-  /// Says that the task reads about this many bytes, and not [#sizeBytes]. It corrects the
-  /// progress.
+  /// Corrects the progress estimate by declaring that the task will read about this many bytes
+  /// instead of [#sizeBytes].
   default void willRead(long bytes) {}
 
   /// Sets the progress of a task that reads through [#file]. Any thread may call this.
   default void progress(long readBytes) {}
 
-  /// The size of the input that the segment is a part of. The default is for pieces of whole
-  /// inputs.
+  /// The size of the whole input that contains the segment. The default implementation is correct
+  /// only for pieces that consist of whole inputs.
   default long inputBytes(Segment segment) {
     return segment.lengthBytes();
   }
 
-  /// The attributes of the input that the segment is a part of. A stored input without a time of
-  /// its own has the time at which it was stored.
+  /// The attributes of the input that contains the segment. A stored input that has no timestamp of
+  /// its own gets the time at which it was stored.
   default FileAttributes attributes(Segment segment) {
     return FileAttributes.NONE;
   }
 
-  /// The whole input that the segment is a part of, for any thread. Bytes read this way do not
-  /// count as progress.
+  /// Returns the whole input that contains the segment, as a file that any thread may read. Bytes
+  /// read this way do not count as progress.
   default StoredFile file(Segment segment) {
     throw new IllegalStateException("bug: this piece has no stored files");
   }

@@ -6,16 +6,17 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/// The `{}` in a command, which stands for the path of its input. It counts wherever the shell
-/// would expand a variable, so not in single quotes and not after a backslash.
+/// Handles the `{}` placeholder in a shell command, which stands for the path of the input. It is
+/// recognized wherever the shell would expand a variable, so not in single quotes or after a
+/// backslash.
 ///
-/// It is replaced by a variable, never by the path. So no name of a file can become a part of the
-/// command, even where this class misreads the command's quotes.
+/// The placeholder is replaced by a variable reference, never by the path itself. A file name
+/// therefore can't be injected into the command, even if this class misreads the command's quoting.
 public final class Placeholder {
-  /// The variable that has the path.
+  /// The environment variable that holds the input's path.
   public static final String VARIABLE = "MILLRACE_FILE";
 
-  /// One word, both inside and outside of double quotes.
+  /// Expands to a single shell word, both inside and outside double quotes.
   private static final String EXPANSION = "${" + VARIABLE + "+\"$" + VARIABLE + "\"}";
 
   /// The other replacement strings of GNU parallel: `{.}`, `{/}`, `{//}`, `{/.}`, `{#}`, `{%}`.
@@ -24,12 +25,12 @@ public final class Placeholder {
 
   private Placeholder() {}
 
-  /// The forms in a command that GNU parallel would replace, and Millrace does not.
+  /// Returns the replacement strings in a command that GNU parallel supports but Millrace does not.
   static List<String> unsupported(String command) {
     return OF_PARALLEL.matcher(command).results().map(MatchResult::group).distinct().toList();
   }
 
-  /// Whether a command names its input, by `{}` or by the variable.
+  /// Whether a command refers to its input through `{}` or the variable `MILLRACE_FILE`.
   public static boolean isIn(String command) {
     return replace(command).contains(VARIABLE);
   }
@@ -51,7 +52,9 @@ public final class Placeholder {
     return replaced.toString();
   }
 
-  /// The end of the part that begins at `at`, in which no `{}` counts.
+  /// Returns the end of the character, escape, single-quoted string or comment that begins at `at`.
+  /// No `{}` is replaced within it. Updates `open` when a double quote or parenthesis opens or
+  /// closes.
   private static int skip(String command, int at, Deque<Character> open) {
     char first = command.charAt(at);
     boolean quoted = !open.isEmpty() && open.peek() == '"';

@@ -5,12 +5,13 @@ import dev.millrace.model.JobOptions;
 import dev.millrace.model.Program;
 import dev.millrace.model.Sha256;
 
-/// All programs that can run, of every kind. Thread-safe.
+/// Resolves programs of every kind (instructions, shell commands and queries) into runnable calls.
+/// Thread-safe.
 public interface Programs {
   /// The built-in instructions and those of plug-ins.
   Instructions instructions();
 
-  /// The digest of a program as this process has it, without its arguments.
+  /// Returns the digest of this process's version of a program, excluding its arguments.
   ///
   /// @throws dev.millrace.base.MillraceException NO_SUCH_PROGRAM
   Sha256 digest(Program program);

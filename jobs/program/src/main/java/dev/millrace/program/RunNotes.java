@@ -11,50 +11,54 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Sentences that say where the runs of a command may differ from one local run. Tasks report the
-/// facts as counters. Pure.
+/// Builds the notes that tell a user how a job's distributed runs may differ from running the
+/// command once locally. Tasks report the underlying facts as counters, whose names are defined
+/// here. All methods are pure.
 public final class RunNotes {
-  /// Counts the runs over the input.
+  /// Counts how many times the command was run on the input.
   public static final String RUNS = "runs";
 
-  /// Counts the inputs in VCF or SAM whose header is not joined with others.
+  /// Counts the VCF or SAM inputs whose output keeps its own header.
   public static final String OWN_HEADERS = "own headers";
 
   /// Counts the pieces of VCF or SAM that were not given the header.
   public static final String WITHOUT_HEADER = "without header";
 
-  /// Counts the tables that were cut although they escape quotes with a backslash.
+  /// Counts the tables that were split although they escape quotes with a backslash.
   public static final String ESCAPED_QUOTES = "escaped quotes";
 
-  /// Begins the counter of a file that was thrown away. The file's name follows.
+  /// The prefix of a counter that reports a discarded file. The file's name follows.
   public static final String DISCARDED = "discarded ";
 
-  /// Begins the counter of an idle background process that was killed. Its name follows.
+  /// The prefix of a counter that reports a killed idle background process. The process's name
+  /// follows.
   public static final String STOPPED = "stopped ";
 
-  /// Counts the runs in whose command the fixed paths of a sandbox were replaced by real ones.
+  /// Counts the runs in which the sandbox's fixed paths in the command were replaced by real paths.
   public static final String REAL_PATHS = "real paths";
 
-  /// Begins the counter of a temporary folder that a job mentions, and that all runs on a machine
-  /// share. Its path follows.
+  /// The prefix of a counter that reports a temporary folder which the job mentions and all runs on
+  /// a machine share. The folder's path follows.
   public static final String SHARED_FOLDER = "shared folder ";
 
   /// Counts the lines that a task has sorted.
   public static final String LINES = "lines";
 
-  /// Begins the counter of the lines of a task's most frequent key. The key follows.
+  /// The prefix of the counter that holds the line count of a task's most frequent key. The key
+  /// follows.
   public static final String FREQUENT_KEY = "key ";
 
   /// Counts the tasks in which most lines have several fields but no key separator.
   public static final String OTHER_SEPARATOR = "other separator";
 
-  /// A note names a key that has this share of all lines.
+  /// A key is reported in a note if it accounts for at least this percentage of all lines.
   private static final int FREQUENT_PERCENT = 20;
 
-  /// The most files that a note names.
+  /// The maximum number of files that a note lists.
   public static final int NAMED_FILES = 5;
 
-  /// Begins a counter that is a whole note. Its value is the note's position.
+  /// The prefix of a counter whose name contains the full text of a note. Its value is the note's
+  /// position in the list.
   private static final String NOTE = "note ";
 
   private static final int MAX_NOTES = 24;
@@ -62,7 +66,7 @@ public final class RunNotes {
 
   private RunNotes() {}
 
-  /// Gives the notes of a query or a run to its job.
+  /// Reports the notes of a query or a run to its job, encoded as task counters.
   public static void report(List<String> notes, TaskContext context) {
     List<String> all =
         notes.stream().map(note -> Text.printable(note, NOTE_CHARS)).distinct().toList();
@@ -85,7 +89,7 @@ public final class RunNotes {
         .toList();
   }
 
-  /// Whether a counter of the run over one input is told with the whole job.
+  /// Whether a counter from the run over a single input should also be reported for the whole job.
   public static boolean isForJob(String counter) {
     return counter.startsWith(DISCARDED)
         || counter.startsWith(NOTE)
@@ -95,8 +99,8 @@ public final class RunNotes {
         || counter.equals(OTHER_SEPARATOR);
   }
 
-  /// Whether a task with these counters keeps another one. It keeps one file more than a note
-  /// names, however many runs it has.
+  /// Whether a task that already has `counters` may add `counter`. However many runs a task has, it
+  /// keeps only one more file name than a note can list.
   public static boolean hasRoom(Set<String> counters, String counter) {
     if (counter.startsWith(NOTE)) {
       return counters.stream().filter(name -> name.startsWith(NOTE)).count() <= MAX_NOTES;
@@ -107,7 +111,7 @@ public final class RunNotes {
             kind -> counters.stream().filter(name -> name.startsWith(kind)).count() <= NAMED_FILES);
   }
 
-  /// The notes of the tasks, and then those that follow from the text of the command.
+  /// Returns the tasks' notes, followed by the notes derived from the command's text.
   public static List<String> all(Program program, List<String> ofTasks) {
     if (!(program instanceof Program.Executable command) || program.settings().keepBraces()) {
       return ofTasks;
@@ -131,7 +135,7 @@ public final class RunNotes {
     return notes;
   }
 
-  /// What the finished tasks of a job found.
+  /// Builds notes from the counters of a job's finished tasks.
   ///
   /// @param pieces the results of the first stage
   /// @param last the results of the last stage, which may be the first
@@ -207,7 +211,9 @@ public final class RunNotes {
     return notes;
   }
 
-  /// Tasks count an input that they cut only when no one has chosen how to cut it.
+  /// Returns a warning if the command ran several times on pieces of a split input. Tasks count a
+  /// split input only if the user did not choose how to split it, so an explicit choice produces no
+  /// warning.
   private static Optional<String> runs(Program.Executable command, List<TaskResult> pieces) {
     boolean cut =
         Stream.of(InputKind.values())

@@ -9,17 +9,17 @@ import java.util.SortedMap;
 
 /// A user's stored script, which an instruction runs in the worker's sandbox. Thread-safe.
 public interface Script {
-  /// The most files that a run may leave, and their size together.
+  /// The maximum number of files that a run may leave behind, and their maximum total size.
   int MAX_FILES = 64;
 
   int MAX_BYTES = 16 << 20;
 
-  /// How a run has ended. All that it contains is untrusted.
+  /// The outcome of a run. All of its contents are untrusted.
   sealed interface Result {
-    /// The files that it left in its working folder, by their paths.
+    /// The files that the script left in its working folder, by path.
     record Files(SortedMap<String, Bytes> byPath) implements Result {}
 
-    /// Why it has failed: printable, and without a remedy.
+    /// The reason that the script failed, as printable text that suggests no remedy.
     record Failure(String why) implements Result {}
   }
 
@@ -32,11 +32,11 @@ public interface Script {
   /// The resources that this machine can't limit for the script, one word each.
   List<String> notLimited();
 
-  /// Runs the script once, in an empty folder. What it prints goes to the task's log.
+  /// Runs the script once, in an empty folder. Anything it prints goes to the task's log.
   ///
-  /// @param interpreter the name of the program that gets the script's path
-  /// @param input its standard input
-  /// @throws dev.millrace.base.MillraceException what is no fault of the script or its environment,
-  ///   and LIMIT_HIT when another attempt will get higher limits
+  /// @param interpreter the name of the program that is given the script's path
+  /// @param input the script's standard input
+  /// @throws dev.millrace.base.MillraceException for failures not caused by the script or its
+  ///   environment; LIMIT_HIT if another attempt will get higher limits
   Result run(String interpreter, InputStream input, TaskContext context);
 }

@@ -2,11 +2,11 @@ package dev.millrace.program;
 
 import java.util.Set;
 
-/// A plug-in that was left out because it could not be loaded.
+/// A plug-in that was skipped because it could not be loaded.
 ///
 /// @param plugin the name of its jar
 /// @param names the names of its instructions, as far as they are known
-/// @param why `what: why: what to do`, on one line
+/// @param why a one-line message in the form `what: why: what to do`
 public record SkippedPlugin(String plugin, Set<String> names, String why) {
   public SkippedPlugin {
     names = Set.copyOf(names);

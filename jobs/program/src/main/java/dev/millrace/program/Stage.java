@@ -4,18 +4,18 @@ import dev.millrace.base.Bytes;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/// A further stage of a job. Like the pieces of the input, its tasks run on slots. They read the
-/// output of the previous stage. Immutable and thread-safe.
+/// A stage of a job after the first. Its tasks run in worker slots, like those for the input's
+/// pieces, and read the output of the previous stage. Immutable and thread-safe.
 public interface Stage {
   /// The number of tasks, 1 or more. Their concatenated outputs are the output of the stage.
   int tasks();
 
-  /// Whether its output is the answer. No stage follows the last one.
+  /// Whether this is the final stage, whose output is the job's result.
   boolean last();
 
   /// Runs one task, like [Call#run].
   ///
-  /// @param task from 0
+  /// @param task the task's zero-based index in this stage
   Bytes run(int task, StageInput input, OutputStream output, TaskContext context)
       throws IOException;
 }

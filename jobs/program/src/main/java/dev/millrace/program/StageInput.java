@@ -8,14 +8,14 @@ public interface StageInput {
   /// The results of the previous stage, in order.
   List<TaskResult> parts();
 
-  /// Reads verified bytes of the output of one task of the previous stage. Sequential reads in
-  /// large steps are fastest. A read at another position costs at least one frame (128 KiB). This
-  /// method also stops a cancelled task and counts the progress.
+  /// Reads verified bytes from the output of one task of the previous stage. Large sequential reads
+  /// are fastest, because a read at any other position costs at least one frame (128 KiB). This
+  /// method also checks for cancellation and updates the task's progress.
   ///
   /// @param part the index in [#parts]
-  /// @param position within that part
-  /// @return the number of bytes that were read: 1 to `length`, or 0 at the part's end
-  /// @throws dev.millrace.base.MillraceException CANCELLED, CORRUPT_DATA, IO_ERROR or another error
-  ///   of reading
+  /// @param position the offset within that part
+  /// @return the number of bytes read: 1 to `length`, or 0 at the end of the part
+  /// @throws dev.millrace.base.MillraceException CANCELLED, CORRUPT_DATA, IO_ERROR or another read
+  ///   error
   int read(int part, long position, byte[] target, int offset, int length);
 }

@@ -7,15 +7,14 @@ import java.util.List;
 /// effects: when a job continues after a restart, the plan is asked again and must return the same
 /// stage.
 public interface StagePlan {
-  /// The stage that follows.
+  /// Returns the next stage.
   ///
-  /// @param stage the number of the stage that has ended, 0 for the pieces of the input; never the
-  ///   last stage
+  /// @param stage the number of the stage that has just finished, where 0 is the stage that
+  ///   processes the input's pieces; never the last stage
   /// @param results the results of that stage, in order
   Stage after(int stage, List<TaskResult> results);
 
-  /// About how many times further stages will read the bytes of the input again. Used for
-  /// estimates.
+  /// Estimates how many more passes over the input's bytes the later stages will make.
   default int passes() {
     return 0;
   }

@@ -2,12 +2,12 @@ package dev.millrace.program;
 
 import java.io.OutputStream;
 
-/// One version of a stored file, for reading at any place. Thread-safe.
+/// Random read access to one version of a stored file. Thread-safe.
 public interface StoredFile {
   long sizeBytes();
 
-  /// Writes verified bytes, which must be inside the file.
+  /// Writes a verified byte range to `sink`. The range must be within the file.
   ///
-  /// @throws dev.millrace.base.MillraceException an error of reading; IO_ERROR when `sink` fails
+  /// @throws dev.millrace.base.MillraceException if reading fails; IO_ERROR if `sink` fails
   void transferTo(long offset, long length, OutputStream sink);
 }

@@ -8,11 +8,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// A process that an instruction runs in the worker's sandbox. It may be started long before its
-/// task, so it must not look at its inputs before the exchange asks for that.
+/// Describes a process that an instruction runs in the worker's sandbox. The process may be started
+/// long before its task, so it must not access its inputs until the `Exchange` tells it to.
 ///
-/// @param files files and folders of this machine, by their paths below `/program/`
-/// @param inputs by their paths below the folder that the variable [#INPUTS] names
+/// @param files local files and folders, keyed by their paths under `/program/`
+/// @param inputs stored files, keyed by their paths under the folder given in the environment
+///   variable [#INPUTS]
 public record Subprocess(
     List<String> command,
     Map<String, Path> files,
@@ -20,7 +21,8 @@ public record Subprocess(
     TaskLimits limits) {
   public static final String INPUTS = "MILLRACE_INPUTS";
 
-  /// The exchange with a process. It runs on a thread of its own, and may write the task's output.
+  /// Communicates with a process over its standard input and output. It runs on its own thread, and
+  /// may write to the task's output.
   @FunctionalInterface
   public interface Exchange {
     void run(OutputStream stdin, InputStream stdout) throws IOException;
@@ -28,16 +30,17 @@ public record Subprocess(
 
   /// Runs the processes of one job. Thread-safe.
   public interface Runner {
-    /// What this attempt may use.
+    /// Returns the resource limits of the task's current attempt.
     TaskLimits limits(TaskContext context);
 
     /// The resources that this machine can't limit for a process, one word each.
     List<String> notLimited();
 
-    /// Returns when the exchange is complete, and the process has ended with status 0.
+    /// Runs the process, and returns when the exchange is complete and the process has exited with
+    /// status 0.
     ///
-    /// @throws dev.millrace.base.MillraceException PROGRAM_FAILED, LIMIT_HIT, CANCELLED, and what
-    ///   the exchange or a read of an input fails with
+    /// @throws dev.millrace.base.MillraceException PROGRAM_FAILED, LIMIT_HIT, CANCELLED, or any
+    ///   error from the exchange or from reading an input
     void run(Subprocess process, Exchange exchange, TaskContext context);
   }
 }

@@ -30,14 +30,15 @@ public interface TaskContext {
     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
   }
 
-  /// Begins a file, when the answer consists of files. Everything that is written to the task's
-  /// output from now on belongs to this file, until the next file begins or the task ends. A task
-  /// that runs again writes its files again. Only the thread that writes the output may call this.
+  /// Begins an output file, for jobs whose result consists of files. Everything written to the
+  /// task's output from now on belongs to this file, until the next file begins or the task ends. A
+  /// task that is rerun writes its files again. Only the thread that writes the output may call
+  /// this.
   ///
-  /// @param name the path below the job's output, such as `a/b.txt`
-  /// @throws dev.millrace.base.MillraceException INVALID_KEY when the name is too long or not a
-  ///   relative path of plain names, BAD_INPUT when this task has already written a file with this
-  ///   name, TOO_LARGE when there are too many files
+  /// @param name the path under the job's output, such as `a/b.txt`
+  /// @throws dev.millrace.base.MillraceException INVALID_KEY if the name is too long or not a
+  ///   relative path of plain names, BAD_INPUT if this task has already written a file with this
+  ///   name, TOO_LARGE if there are too many files
   void beginFile(String name);
 
   /// Returns an action that removes the file that is being written from the result. It is absent
@@ -46,20 +47,19 @@ public interface TaskContext {
     return Optional.empty();
   }
 
-  /// The job of this task.
   JobId job();
 
-  /// Lets other tasks use the slot during a wait of up to 100 ms for something else than the
-  /// processor.
+  /// Lends the slot to other tasks while `wait` blocks. Use this for waits of up to 100 ms that
+  /// need no CPU.
   default void withoutSlot(Runnable wait) {
     wait.run();
   }
 
-  /// If the worker has a free slot, another thread repeats `step` in it, until that returns false
-  /// or a task wants the slot. It may never be called, so the task must be able to do all its work
-  /// alone.
+  /// Offers work to an idle slot. If the worker has one, another thread calls `step` there
+  /// repeatedly, until it returns false or a task needs the slot. `step` may never be called, so
+  /// the task must be able to do all its work alone.
   ///
-  /// @param step takes some milliseconds, and does not throw
+  /// @param step a unit of work that takes a few milliseconds and does not throw
   default void assist(BooleanSupplier step) {}
 
   /// The number of this task in its stage, from 0.
@@ -77,59 +77,60 @@ public interface TaskContext {
     return Long.MAX_VALUE;
   }
 
-  /// Adds to the log that the program writes for people. The last 64 KiB are kept, and `millrace
-  /// logs` shows them. Other threads than the task's may call this, too.
+  /// Appends to the program's human-readable log. The last 64 KiB are kept, and `millrace logs`
+  /// shows them. Any thread may call this.
   void log(byte[] source, int offset, int length);
 
-  /// Names the input or key range that the task works on from now, for its log lines and for the
+  /// Records the input or key range that the task is now working on, for its log lines and for the
   /// list of running tasks.
   default void workingOn(String input) {}
 
   /// Adds to one of the counters that the combining step receives.
   void add(String counter, long amount);
 
-  /// The input of this run and then its companions, by their labels. Empty in a job without
-  /// companions.
+  /// Returns this run's input followed by its companion files, each with its label. The list is
+  /// empty if the job has no companions.
   default List<Map.Entry<String, StoredFile>> inputGroup() {
     return List.of();
   }
 
-  /// Opens a file of the job's `--with`. Other threads than the task's may call this, too. The
-  /// result can be used until the job ends.
+  /// Opens a file that was passed to the job with `--with`. Any thread may call this, and the file
+  /// can be used until the job ends.
   ///
-  /// @throws dev.millrace.base.MillraceException NO_SUCH_VERSION when it was destroyed
+  /// @throws dev.millrace.base.MillraceException NO_SUCH_VERSION if the version has been destroyed
   default StoredFile openWith(ObjectRef file) {
     throw new IllegalStateException("bug: this context has no stored files");
   }
 
-  /// An object that is expensive to create, for example a compression context or a large buffer.
-  /// Tasks use it one after the other, and there is one object for each type. It is in the state in
-  /// which the previous task left it, perhaps a task of another job, so an answer must not depend
-  /// on its content. The worker closes the object when the worker itself ends.
+  /// Returns a cached object that is expensive to create, such as a compression context or a large
+  /// buffer. There is one object of each type, which successive tasks reuse. It is in whatever
+  /// state the previous task left it, and that task may belong to another job, so a result must not
+  /// depend on its contents. The worker closes the object when it shuts down.
   <T extends AutoCloseable> T kept(Class<T> type, Supplier<T> make);
 
-  /// A buffer of 1 MiB for reading, kept like the objects of [#kept].
+  /// Returns a 1 MiB read buffer, which is reused like the objects of [#kept].
   byte[] buffer();
 
-  /// Runs `work` while `externalWork` works for this task in other threads or processes. The
-  /// external processor time counts as the task's, and that work pauses while the task waits for
-  /// its slot. So the task's thread must call [#check] every 100 ms. A task can have one
-  /// [ExternalWork] at a time. Where tasks do not take turns, this method only runs the work.
+  /// Runs `work` while `externalWork` runs for this task in other threads or processes. The
+  /// external CPU time is charged to the task, and the external work is suspended while the task
+  /// waits for its slot. The task's thread must therefore call [#check] every 100 ms. A task can
+  /// have only one [ExternalWork] at a time. If tasks are not time-sliced, this method simply runs
+  /// `work`.
   default void accompanied(ExternalWork externalWork, Work work) throws IOException {
     work.run();
   }
 
-  /// Tells `listener` the reason when the task is cancelled, or at once when it already is. The
-  /// listener runs on any thread, perhaps twice, and must not wait. It replaces an earlier one.
+  /// Registers a listener that receives the reason when the task is cancelled, or immediately if it
+  /// has already been cancelled. The listener may run on any thread, may run twice, and must not
+  /// block. It replaces any earlier listener.
   default void whenCancelled(Consumer<MillraceException> listener) {}
 
-  /// Fails the task without its thread, which runs code that does not return. Another thread calls
-  /// this, at most once. The caller guarantees that the task's thread stays in that code until this
-  /// method has returned, and then ends the task with an exception. It must not use the input or
-  /// the output again.
+  /// Fails the task from another thread, because its own thread is stuck in code that does not
+  /// return. Call this at most once. The caller guarantees that the task's thread stays in that
+  /// code until this method has returned, and that it then ends the task with an exception, without
+  /// using the input or the output again.
   default void giveUp(MillraceException why) {}
 
-  /// A part of a task's work.
   interface Work {
     void run() throws IOException;
   }

@@ -2,10 +2,10 @@ package dev.millrace.program;
 
 /// An instruction that can decompress the inputs of other programs. Thread-safe.
 public interface Unpacker {
-  /// Begins to decompress an input. A task has one reader at a time: the next call ends this one.
-  /// It does not use [TaskContext#buffer].
+  /// Starts decompressing an input. A task has only one reader at a time, so the next call
+  /// invalidates this reader. The reader does not use [TaskContext#buffer].
   ///
-  /// @param segment a whole input with gzip or zstd data
+  /// @param segment a whole input that contains gzip or zstd data
   Reader open(PieceInput input, Segment segment, TaskContext context);
 
   /// The decompressed bytes of one input, in order. It needs no closing.
@@ -13,9 +13,9 @@ public interface Unpacker {
     /// Reads the next bytes.
     ///
     /// @param length 1 or more
-    /// @return the number of bytes that were read: 1 to `length`, or 0 at the end
-    /// @throws dev.millrace.base.MillraceException BAD_INPUT for damaged data, and what
-    ///   [PieceInput#read] throws
+    /// @return the number of bytes read: 1 to `length`, or 0 at the end
+    /// @throws dev.millrace.base.MillraceException BAD_INPUT for damaged data, or any error from
+    ///   [PieceInput#read]
     int read(byte[] target, int offset, int length);
   }
 }

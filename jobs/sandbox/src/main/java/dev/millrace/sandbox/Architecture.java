@@ -2,8 +2,9 @@ package dev.millrace.sandbox;
 
 import java.util.Optional;
 
-/// A processor architecture that the sandbox supports. It has the numbers of the system calls whose
-/// arguments the filter checks. [DeniedCall] has the numbers of the others.
+/// A CPU architecture that the sandbox supports, with the numbers of the system calls whose
+/// arguments the seccomp filter checks. [DeniedCall] has the numbers of the calls that are denied
+/// outright.
 enum Architecture {
   X86_64("amd64", 62, 0xC000_003E),
   AARCH64("aarch64", 183, 0xC000_00B7);
@@ -28,7 +29,7 @@ enum Architecture {
     return Optional.empty();
   }
 
-  /// The value of `e_machine` in the header of its programs.
+  /// The value of `e_machine` in the ELF header of this architecture's programs.
   int elfMachine() {
     return elfMachine;
   }

@@ -25,13 +25,13 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A started program. A thread of its own watches it from the start: it ends the program at its
-/// limits, and then makes sure that no process and no control group is left.
+/// One execution of a program. A dedicated thread watches it from the start, stops it when it
+/// exceeds a limit, and then makes sure that no process or cgroup is left.
 ///
 /// ```
 /// running ──▶ paused ──▶ running          pause, resume
 ///    └───────────┴─────▶ ended            by itself, by a signal, at a limit; the group is empty
-///                          └──▶ closed    files and streams are given back
+///                          └──▶ closed    files and streams are released
 /// ```
 final class Attempt implements RunningProgram {
   private static final Logger LOG = LoggerFactory.getLogger(Attempt.class);
@@ -39,19 +39,19 @@ final class Attempt implements RunningProgram {
   /// The shortest time between two checks of the limits.
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /// How often to look for killed processes. A process in a system call finishes this call before
-  /// it dies.
+  /// How many times to check for killed processes. A process that is in a system call finishes the
+  /// call before it dies.
   private static final int SWEEPS = 2_000;
 
   private static final long FIRST_SWEEP_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
   private static final long LAST_SWEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /// What an attempt consists of.
+  /// The resources that make up an attempt.
   ///
-  /// @param ran says after the end whether the program was executed
-  /// @param killGroup kills processes that the control group does not reach
+  /// @param ran reports, after the attempt has ended, whether the program was executed
+  /// @param killGroup kills processes that the cgroup doesn't cover
   /// @param cleanUp releases everything that was created for the attempt
-  /// @param scratch present when its `/tmp` is on a disk
+  /// @param scratch present if the program's `/tmp` is on disk
   record Parts(
       Process process,
       ControlGroup group,
@@ -126,7 +126,8 @@ final class Attempt implements RunningProgram {
     }
   }
 
-  /// The wait is never longer than a whole time limit, because that may restart in the meantime.
+  /// Returns the time until the next limit check. It never exceeds a whole time limit, because the
+  /// limit may be restarted in the meantime.
   private synchronized long nanosUntilCheck() {
     long leftNanos =
         Math.min(
@@ -155,7 +156,7 @@ final class Attempt implements RunningProgram {
     return paused ? usedNanos : usedNanos + clock.nanoTime() - resumedNanos;
   }
 
-  /// Ends what is left after the outermost process has ended.
+  /// Kills the processes that remain after the outermost process has ended.
   private void sweep() {
     parts.killGroup().run();
     long pauseNanos = FIRST_SWEEP_NANOS;
@@ -267,7 +268,8 @@ final class Attempt implements RunningProgram {
     Thread.ofVirtual().name("sandbox-grace").start(() -> killAfter(signalled));
   }
 
-  /// The grace period is counted in pauses, so that it ends whatever the clock does.
+  /// Kills the program after the grace period. The period is counted in pauses, so that it ends
+  /// regardless of clock changes.
   private void killAfter(Termination signalled) {
     try {
       for (long left = Termination.GRACE.toNanos();
@@ -347,14 +349,16 @@ final class Attempt implements RunningProgram {
     return over ? throttledPeriods : parts.group().throttledPeriods();
   }
 
-  /// The processes of the program as this machine sees them, if they are still its descendants.
+  /// The program's processes as the host sees them, limited to those that are still its
+  /// descendants.
   Set<ProcessHandle> processes() {
     Set<ProcessHandle> all = new HashSet<>(parts.process().descendants().toList());
     all.add(parts.process().toHandle());
     return all;
   }
 
-  /// The folder in `/proc` of the first process inside the sandbox, which must be its only one.
+  /// Returns the `/proc` folder of the first process inside the sandbox, which must be the only
+  /// process there.
   Path firstProcess() throws IOException {
     return parts.group().members().stream()
         .filter(member -> member.parent() == parts.process().pid())
@@ -384,8 +388,8 @@ final class Attempt implements RunningProgram {
     return new BackgroundProcesses(this, end::isDone, outputWaits).await();
   }
 
-  /// All its processes, including orphans. An unsandboxed program without a cgroup has only its
-  /// session to tell them by.
+  /// Returns all of the program's processes, including orphans. For an unsandboxed program without
+  /// a cgroup, they can only be identified by their session.
   synchronized List<ProcessStat> members() {
     if (over) {
       return List.of();
@@ -413,7 +417,7 @@ final class Attempt implements RunningProgram {
     return paused;
   }
 
-  /// Whether the program has lacked memory or processes so far.
+  /// Whether the program has hit its memory or process limit so far.
   boolean hasReachedLimit() {
     return parts.group().ranOutOfMemory() || parts.group().reachedProcessLimit();
   }

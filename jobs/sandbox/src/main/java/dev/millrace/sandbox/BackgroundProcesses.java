@@ -32,8 +32,8 @@ public final class BackgroundProcesses {
   /// Activity is judged over this many pauses.
   private static final int WINDOW = 40;
 
-  /// The command's output may be waiting in a pipe, as in `>(sleep 5; gzip > out.gz)`, so a reader
-  /// of one may be idle for this many windows.
+  /// How many windows a process that reads a pipe may stay idle. It gets longer because the
+  /// command's output may still be waiting in the pipe, as in `>(sleep 5; gzip > out.gz)`.
   private static final int PIPE_READER_WINDOWS = 5;
 
   /// The timers of an idle daemon use less CPU time than this in one window.
@@ -116,7 +116,8 @@ public final class BackgroundProcesses {
     return left;
   }
 
-  /// A listing can miss a process that is just being adopted, so an empty one is repeated.
+  /// Lists the leftover processes. A listing can miss a process that is being reparented, so an
+  /// empty result is checked again.
   private List<ProcessStat> leftovers(ProcessStat hold) {
     List<ProcessStat> left = list(hold);
     return left.isEmpty() ? list(hold) : left;
@@ -142,7 +143,8 @@ public final class BackgroundProcesses {
   }
 
   private static boolean readsPipe(List<ProcessStat> processes, ProcessStat hold) {
-    // Root in a container may not inspect other users' processes, and must assume that one does.
+    // Root in a container may be unable to inspect other users' processes, so assume that one of
+    // them reads a pipe.
     return input(hold).isEmpty()
         || processes.stream()
             .map(BackgroundProcesses::input)
@@ -157,7 +159,7 @@ public final class BackgroundProcesses {
     }
   }
 
-  /// Does nothing if the id now belongs to a process of another session.
+  /// Kills a process, unless its id now belongs to a process of another session.
   private static void kill(ProcessStat process) {
     ProcessStat.of(process.id())
         .filter(now -> now.session() == process.session())

@@ -42,7 +42,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   @GuardedBy("this")
   private @Nullable ProgramStart sandboxed;
 
-  /// The report is written under this object's lock.
+  /// Written only under this object's lock.
   private volatile @Nullable SandboxReport report;
 
   @GuardedBy("this")
@@ -51,11 +51,11 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   @GuardedBy("this")
   private boolean closed;
 
-  /// Makes a sandbox that is set up at its first use.
+  /// Creates a sandbox that is set up on first use.
   ///
   /// @param folder holds the sandbox's own files; no other sandbox may use it at the same time
-  /// @param shared the further folders that programs can read
-  /// @param disk gives programs more scratch than they have memory
+  /// @param shared the additional host folders that programs can read
+  /// @param disk provides scratch space for programs that need more of it than they have memory
   public BubblewrapSandbox(Path folder, Clock clock, SharedFolders shared, DiskScratch disk) {
     this(folder, clock, new SystemFacts(), UnaryOperator.identity(), shared, disk);
   }
@@ -234,10 +234,10 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     return SandboxReport.stoppedAt(List.of(), Property.missing(trait.title(), detail, remedy));
   }
 
-  /// Ends the programs and removes the files that a killed process left, in the folder and
-  /// elsewhere on the machine. Otherwise this would happen at the first use.
+  /// Kills the programs and removes the files that a killed process left behind, in the sandbox's
+  /// folder and elsewhere on the machine. Otherwise this would happen on first use.
   ///
-  /// @return whether there were remains, and the sandbox is set up
+  /// @return whether there were leftovers, in which case the sandbox is now set up
   public synchronized boolean removeRemains() {
     if (Files.exists(folder)) {
       try {
@@ -250,7 +250,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     return false;
   }
 
-  /// Removes the copies that it made of files that are gone, and stops idle launchers.
+  /// Removes the sandbox's copies of files that no longer exist, and stops idle launchers.
   public synchronized void removeOrphans() {
     if (resources != null) {
       resources.shown().ifPresent(ShownFiles::removeOrphans);
@@ -333,8 +333,8 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     return start;
   }
 
-  /// The result for a shipped program that was built for another kind of machine. It counts as
-  /// already ended.
+  /// Returns an already-ended program if the command is a shipped binary built for another
+  /// platform.
   private Optional<RunningProgram> foreign(SandboxRequest request) {
     String program = request.command().getFirst();
     Optional<Architecture> here = Architecture.named(facts.architecture());
@@ -347,8 +347,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
                       "program '%s': exec format error: it is for %s: ship one for Linux on %s"
                           .formatted(program, platform, facts.architecture())));
         } catch (IOException e) {
-          return Optional
-              .empty(); // the next step, which shows the file, reports what is wrong with it
+          return Optional.empty(); // exposing the file will report the problem
         }
       }
     }

@@ -8,14 +8,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The options with which bubblewrap sets up one attempt, in the order in which it does so.
+/// Builds the bubblewrap options for one attempt, in the order in which bubblewrap applies them.
 ///
-/// Each namespace is requested by its name. `--unshare-all`, and every option that ends in `-try`,
-/// would continue without the namespaces that the machine does not allow. The root and `/dev` are
-/// temporary file systems, which are writable until `--remount-ro`. `/dev/shm` is another one. It
-/// has the size of the program's memory, so that only this limit ends its use. bubblewrap reads the
-/// options from a file, because everyone on the machine, and the program itself, could read them on
-/// a command line.
+/// Each namespace is requested by name, because `--unshare-all` and the options ending in `-try`
+/// would continue without any namespaces that the machine doesn't allow. The root and `/dev` are
+/// temporary file systems, which are writable until `--remount-ro`. `/dev/shm` is another one, and
+/// is as large as the program's memory limit, so that only that limit restricts it. bubblewrap
+/// reads the options from a file, because everyone on the machine, including the program, could
+/// read them on a command line.
 final class BwrapOptions {
   /// The file descriptors that bubblewrap reads from and writes to.
   static final int STATUS_DESCRIPTOR = 7;
@@ -26,8 +26,9 @@ final class BwrapOptions {
   /// The first process of a [ReusableSandbox], which is a copy of the shell at descriptor 6.
   static final String INIT = "/dev/sh";
 
-  /// Runs can't stop the first process of their namespace. They can't reach its memory or its
-  /// descriptors either, because its program can't be read: see `PR_SET_DUMPABLE` in prctl(2).
+  /// The options for a reusable sandbox. Runs can't stop the first process of their namespace. They
+  /// can't access its memory or descriptors either, because its executable is unreadable: see
+  /// `PR_SET_DUMPABLE` in prctl(2).
   static final List<String> FOR_INIT =
       List.of("--as-pid-1", "--perms", "0111", "--file", "6", INIT, "--mqueue", "/dev/mqueue");
 
@@ -43,11 +44,11 @@ final class BwrapOptions {
 
   private BwrapOptions() {}
 
-  /// @param view the machine's own files
+  /// @param view the host's own files
   /// @param files the paths at which bubblewrap can open the files of `request`, in the same order
-  /// @param onDisk the folder for `/tmp`, unless that is in memory
-  /// @param more further options, which can add files
-  /// @param lacking those of [#OPTIONAL] that this bubblewrap doesn't know
+  /// @param onDisk the folder for `/tmp`, or empty if `/tmp` is in memory
+  /// @param more additional options, which can add files
+  /// @param lacking the options in [#OPTIONAL] that this version of bubblewrap doesn't support
   static List<String> of(
       HostView view,
       ShownFiles shown,

@@ -11,10 +11,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Control groups of version 1. Each controller has its own tree: `memory`, `pids`, `cpu`,
-/// `cpuacct`, `freezer`. Some can be missing. (Linux, Documentation/admin-guide/cgroup-v1)
+/// Manages cgroups version 1, in which each controller has its own hierarchy: `memory`, `pids`,
+/// `cpu`, `cpuacct` and `freezer`. Some may be missing. (Linux,
+/// Documentation/admin-guide/cgroup-v1)
 final class CgroupsV1 implements ControlGroups {
-  /// The folder that an administrator creates at the root of a tree for a user without rights.
+  /// The folder that an administrator creates at the root of a hierarchy for an unprivileged user.
   private static final String GIVEN = "millrace";
 
   private final Map<Controller, Path> bases;
@@ -23,9 +24,9 @@ final class CgroupsV1 implements ControlGroups {
     this.bases = bases;
   }
 
-  /// Creates the folder `name` in each tree. It is in the group of this process if this is
-  /// permitted; the limits of that group then apply to all attempts together. Otherwise it is in
-  /// the folder `millrace` at the root.
+  /// Creates the folder `name` in each hierarchy. If permitted, it goes inside this process's
+  /// cgroup, whose limits then apply to all attempts together. Otherwise it goes in the `millrace`
+  /// folder at the root.
   static CgroupsV1 open(Map<Controller, GroupMounts.Place> places, String name) {
     Map<Controller, Path> bases = new EnumMap<>(Controller.class);
     places.forEach((controller, place) ->
@@ -129,7 +130,7 @@ final class CgroupsV1 implements ControlGroups {
         try {
           ControlFiles.write(quota, ControlGroups.quotaMicros(limits));
         } catch (IOException _) {
-          // The kernel refuses more than a group above has. That group's quota then holds.
+          // The kernel rejects a quota above an ancestor's. The ancestor's quota then applies.
           ControlFiles.write(quota, NO_OWN_QUOTA);
         }
       }

@@ -8,14 +8,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Control groups of version 2. There is one tree, and this process was given a part of it. A group
-/// that contains processes can't contain limited groups. So this process is in the leaf
-/// `supervisor` of its part, and the groups of attempts are beside it, one level down.
+/// Manages cgroups version 2, which has a single hierarchy. A subtree of it has been delegated to
+/// this process. A cgroup that contains processes can't have child cgroups with limits, so this
+/// process moves into the leaf `supervisor`, and the attempts' cgroups go under a sibling of that
+/// leaf.
 ///
 /// ```
-/// <the part that was given>    memory, pids, cpu are handed on
+/// <the delegated subtree>      memory, pids, cpu are enabled for children
 /// ├── supervisor               this process
-/// └── millrace-TAG             memory, pids, cpu are handed on
+/// └── millrace-TAG             memory, pids, cpu are enabled for children
 ///     ├── a1                   an attempt
 ///     └── a2
 /// ```
@@ -35,7 +36,7 @@ final class CgroupsV2 implements ControlGroups {
     this.controllers = controllers;
   }
 
-  /// The needed controllers that a group can use.
+  /// Returns the needed controllers that are available in a cgroup.
   static Set<Controller> available(Path group) {
     List<String> names = List.of(ControlFiles.read(group.resolve("cgroup.controllers")).split(" "));
     Set<Controller> available = EnumSet.noneOf(Controller.class);
@@ -49,7 +50,7 @@ final class CgroupsV2 implements ControlGroups {
 
   /// Moves this process into the leaf, and creates the folder `name` beside it.
   ///
-  /// @param part the group that was given to this process
+  /// @param part the cgroup that was delegated to this process
   /// @param self the id of this process
   static CgroupsV2 open(Path part, String name, long self) throws IOException {
     Set<Controller> controllers = available(part);
@@ -60,7 +61,7 @@ final class CgroupsV2 implements ControlGroups {
     if (!machine
         && (ControlFiles.processes(part).contains(self)
             || ControlFiles.processes(leaf).contains(self))) {
-      // Several nodes can share the part, and another one may be in the middle of this.
+      // Several nodes can share the subtree, and another one may be doing the same right now.
       Files.createDirectories(leaf);
       for (long process : ControlFiles.processes(part)) {
         move(process, part, leaf);
@@ -78,7 +79,7 @@ final class CgroupsV2 implements ControlGroups {
       ControlFiles.write(to.resolve(ControlFiles.PROCESSES), process);
     } catch (IOException e) {
       if (ControlFiles.processes(from).contains(process)) {
-        throw e; // it has not merely ended
+        throw e; // the process still exists, so the error is real
       }
     }
   }
@@ -94,7 +95,7 @@ final class CgroupsV2 implements ControlGroups {
   @Override
   public Set<Controller> controllers() {
     Set<Controller> all = EnumSet.copyOf(controllers);
-    all.add(Controller.CPUACCT); // every group counts processor time and can be frozen
+    all.add(Controller.CPUACCT); // every cgroup counts CPU time and can be frozen
     all.add(Controller.FREEZER);
     return all;
   }

@@ -6,11 +6,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// The steps that follow a command whose result is its standard output: waiting for its
-/// [BackgroundProcesses], and listing the files that it left in its working folder. The first
-/// process of a [ReusableSandbox] does them itself. Elsewhere a shell around the command does.
+/// [BackgroundProcesses], and listing the files that it left in its working folder. In a
+/// [ReusableSandbox] the first process performs these steps. Otherwise a shell that wraps the
+/// command does.
 ///
-/// Both report on the run's standard error. Each report is a zero byte, [#MARK], a name and another
-/// zero byte. An empty name asks the worker to call [RunningProgram#awaitBackground].
+/// Either way, reports go to the run's standard error. Each report is a zero byte, [#MARK], a name
+/// and another zero byte. An empty name asks the worker to call [RunningProgram#awaitBackground].
 ///
 /// @param okStatuses the statuses that count as success, besides 0
 /// @param maxNames the number of files to report

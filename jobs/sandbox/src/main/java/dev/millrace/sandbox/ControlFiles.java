@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/// Reads and writes the kernel's files of control groups.
+/// Reads and writes the kernel's cgroup files.
 final class ControlFiles {
   static final String PROCESSES = "cgroup.procs";
 
@@ -90,7 +90,8 @@ final class ControlFiles {
   }
 
   /// Waits up to a second until `holds` is true. The kernel stops a process only when it next
-  /// enters or leaves the kernel. A process that waits for a disk stops when the disk has answered.
+  /// enters or leaves the kernel, so a process that is waiting for a disk stops only after the I/O
+  /// completes.
   static void settle(BooleanSupplier holds) {
     for (int i = 0; i < SETTLE_LOOKS && !holds.getAsBoolean(); i++) {
       LockSupport.parkNanos(SETTLE_NANOS);
@@ -127,11 +128,10 @@ final class ControlFiles {
     }
   }
 
-  /// Kills the processes in groups and in the groups directly under them, and removes all these
-  /// groups. Paused processes are thawed first, because with version 1 a frozen process does not
-  /// die.
+  /// Kills the processes in the cgroups directly under `bases`, and removes those cgroups and the
+  /// bases. Paused processes are thawed, because under version 1 a frozen process doesn't die.
   ///
-  /// @param bases the groups, one in each tree that was used. All of them contain the same attempts
+  /// @param bases one cgroup in each hierarchy that was used. All of them contain the same attempts
   static void removeRemains(List<Path> bases) {
     List<Path> attempts = bases.stream().flatMap(base -> inner(base).stream()).toList();
     for (Path attempt : attempts) {

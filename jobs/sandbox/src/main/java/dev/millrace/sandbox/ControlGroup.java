@@ -5,14 +5,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// The control group of one attempt. It limits what the processes of the attempt can use, and
-/// measures what they have used. On a machine without control groups nothing is limited, and all
-/// measurements are zero. Thread-safe.
+/// The cgroup of one attempt. It limits the resources of the attempt's processes, and measures
+/// their usage. On a machine without cgroups nothing is limited, and all measurements are zero.
+/// Thread-safe.
 interface ControlGroup {
   /// Sets the limits for all its processes together.
   void limit(SandboxLimits limits) throws IOException;
 
-  /// Files to which a process writes its id to join, before it executes the program.
+  /// The files to which a process writes its id to join the cgroup, before it executes the program.
   List<Path> joins();
 
   /// Stops or continues all processes, and waits up to a second until this is done.
@@ -24,7 +24,7 @@ interface ControlGroup {
   /// this until the group is [#empty].
   void killAll();
 
-  /// Whether no process is left. This is always true on a machine without control groups.
+  /// Whether no process is left. This is always true on a machine without cgroups.
   boolean empty();
 
   /// The processes in the group. The list is empty if the machine can't track them.
@@ -45,7 +45,7 @@ interface ControlGroup {
     return Duration.ofSeconds(1);
   }
 
-  /// Processor time used so far.
+  /// The CPU time used so far.
   long cpuNanos();
 
   /// The memory in use now, without the page cache.
@@ -58,12 +58,13 @@ interface ControlGroup {
   /// Whether a process was killed because the group had used all its memory.
   boolean ranOutOfMemory();
 
-  /// Whether a process or a thread could not start because the group had all that it may have.
+  /// Whether a process or thread failed to start because the cgroup had reached its process limit.
   default boolean reachedProcessLimit() {
     return false;
   }
 
-  /// The number of periods in which its processes had to wait because they had used their share.
+  /// The number of periods in which the processes were throttled because they had used their CPU
+  /// quota.
   long throttledPeriods();
 
   /// Removes the group if it is empty.

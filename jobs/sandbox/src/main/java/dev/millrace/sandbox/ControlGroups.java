@@ -3,19 +3,19 @@ package dev.millrace.sandbox;
 import java.io.IOException;
 import java.util.Set;
 
-/// Creates the control groups of attempts, in their own folder in the kernel's tree.
+/// Creates the cgroups of attempts, in a dedicated folder of the kernel's hierarchy.
 interface ControlGroups extends AutoCloseable {
   /// The number of processes of an attempt that belong to the sandbox: bubblewrap outside, and
   /// bubblewrap as the first process inside.
   int OWN_PROCESSES = 2;
 
-  /// The period for which a share of the processors is counted.
+  /// The period over which the CPU quota is measured.
   long PERIOD_MICROS = 100_000;
 
   /// The smallest quota that the kernel accepts.
   long MIN_QUOTA_MICROS = 1000;
 
-  /// The processor time in each period.
+  /// The CPU time allowed in each period.
   static long quotaMicros(SandboxLimits limits) {
     return Math.max(MIN_QUOTA_MICROS, Math.round(limits.cores() * PERIOD_MICROS));
   }
@@ -23,7 +23,7 @@ interface ControlGroups extends AutoCloseable {
   /// The resources that can be limited or counted here.
   Set<Controller> controllers();
 
-  /// The place of the groups, or the reason why there are none, in a few words.
+  /// A short description of the cgroups in use, or of why there are none.
   String detail();
 
   /// What the owner of the machine can do to get the missing controllers.

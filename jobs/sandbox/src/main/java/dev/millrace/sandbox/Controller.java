@@ -2,7 +2,7 @@ package dev.millrace.sandbox;
 
 import java.util.Locale;
 
-/// A resource that the kernel can limit or count for a control group.
+/// A cgroup controller: a resource that the kernel can limit or measure.
 enum Controller {
   MEMORY,
   PIDS,
@@ -10,7 +10,6 @@ enum Controller {
   CPUACCT,
   FREEZER;
 
-  /// The kernel's name for it.
   String kernelName() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -14,12 +14,12 @@ final class EndRules {
     OUT_OF_SCRATCH
   }
 
-  /// The facts that are known after the end.
+  /// The facts observed after an attempt has ended.
   ///
   /// @param status the exit status of the outermost process. A status above 128 means that a signal
   ///   ended this process or the one that it waited for
   /// @param ran whether the sandbox was set up and the program was executed
-  /// @param complaint the first text on its standard error
+  /// @param complaint the beginning of the attempt's standard error
   record Seen(int status, boolean ran, Cause cause, boolean ranOutOfMemory, String complaint) {}
 
   private static final int SIGNAL = 128;

@@ -9,11 +9,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// An unpacked environment, which a program sees at [#INSIDE], or at `host` if there are no
-/// namespaces. The sandbox does not look into it.
+/// namespaces. The sandbox doesn't inspect its contents.
 ///
-/// @param host made by [Sandbox#newEnvironmentFolder]
-/// @param prefixes the paths at which it was created. With namespaces, the program finds it there
-///   too
+/// @param host a folder created by [Sandbox#newEnvironmentFolder]
+/// @param prefixes the paths at which the environment was created. With namespaces, it is also
+///   visible at these paths
 public record EnvironmentFolder(Path host, List<Path> prefixes, Access access) {
   /// What a program may do with the folder. Only the runs that set it up can change it.
   public enum Access {
@@ -26,11 +26,11 @@ public record EnvironmentFolder(Path host, List<Path> prefixes, Access access) {
 
   public static final String INSIDE = "/env";
 
-  /// The size of an environment, at most.
+  /// The maximum size of an environment.
   public static final long MAX_BYTES = 32 * ByteUnits.GIB;
 
-  /// bubblewrap makes the link before it leaves the machine's files, so the way to it must not pass
-  /// through anything that is mounted.
+  /// The paths that can't be a prefix. bubblewrap creates a prefix's link while it still sees the
+  /// host's files, so the link's path must not pass through any mount.
   private static final Pattern TAKEN =
       Pattern.compile(
           "/|/tmp|/(bin|dev|env|etc|input|lib(32|64|x32)?|out|proc|program|sbin|sys|tmp/out|usr|with)(/.*)?",

@@ -17,8 +17,8 @@ final class EnvironmentPlace {
   private static final Logger LOG = LoggerFactory.getLogger(EnvironmentPlace.class);
   private static final String SUFFIX = "-environments";
 
-  /// A node has two seconds to stop, and it can take longer to remove the files of one environment.
-  /// So a process of its own does that, and may end after the node.
+  /// The script that deletes environments. A node has two seconds to stop, and deleting one
+  /// environment can take longer, so a separate process does it and may outlive the node.
   private static final String REMOVE =
       "trap '' HUP INT TERM; rm -rf -- \"$@\" || { chmod -R u+rwx -- \"$@\"; rm -rf -- \"$@\"; }";
 
@@ -34,7 +34,8 @@ final class EnvironmentPlace {
     Folders.remove(folder);
   }
 
-  /// Makes a folder for [Sandbox#newEnvironmentFolder]. No earlier process has used its name.
+  /// Creates a folder for [Sandbox#newEnvironmentFolder], with a name that no earlier process has
+  /// used.
   Path newFolder() throws IOException {
     // house: programs run these files, and their worker ends them
     Path made = Files.createTempDirectory(shown.sibling(SUFFIX), "");
@@ -44,7 +45,7 @@ final class EnvironmentPlace {
 
   /// Removes all environments.
   ///
-  /// @return false when that is not finished yet
+  /// @return false if the removal hasn't finished
   boolean clear() {
     File[] all = Objects.requireNonNullElse(folder.toFile().listFiles(), new File[0]);
     try {

@@ -78,7 +78,8 @@ public final class Folders {
       }
     }
 
-    /// Whether [#run] will empty this folder at the top, which a program may have named so too.
+    /// Whether a top-level folder is already queued for [#run] to empty. A program may have created
+    /// a folder with such a name too.
     private boolean isQueued(Path entry) {
       Matcher name = MOVED.matcher(String.valueOf(entry.getFileName()));
       return name.matches() && Long.parseLong(name.group(1)) < moved;

@@ -8,21 +8,21 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The place of this process's control groups in the file system. Version 1 has one tree for each
-/// controller, or for several together. Version 2 has a single tree. A machine can have both
+/// The location of this process's cgroups in the file system. Version 1 has one hierarchy for each
+/// controller, or for several together. Version 2 has a single hierarchy. A machine can have both
 /// versions. (cgroups(7), proc_pid_mountinfo(5))
 ///
-/// @param v1 the place for each controller of version 1
-/// @param v2 the place for version 2
+/// @param v1 the location for each version 1 controller
+/// @param v2 the location for version 2
 record GroupMounts(Map<Controller, Place> v1, Optional<Place> v2) {
   GroupMounts {
     v1 = Map.copyOf(v1);
   }
 
-  /// A tree of control groups.
+  /// This process's position in one cgroup hierarchy.
   ///
-  /// @param own the group of this process, in the file system
-  /// @param group its name in the kernel's tree
+  /// @param own the path of this process's cgroup in the file system
+  /// @param group the cgroup's name within the kernel's hierarchy
   record Place(Path mount, Path own, Path group) {}
 
   private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{3})");

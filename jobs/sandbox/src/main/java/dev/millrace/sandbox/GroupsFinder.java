@@ -12,14 +12,14 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds the control groups that this process may use, and opens them.
+/// Finds the cgroups that this process may use, and opens them.
 ///
-/// Version 1 is preferred if it has one of the controllers that limit, because a machine with both
-/// versions has its controllers there. Under systemd this process may divide a part of version 2's
-/// tree only if that part was delegated. Systemd (from version 251 on) marks such a folder with the
-/// attribute `user.delegate`. If the part was not delegated, systemd is asked for a scope. If
-/// systemd refuses, a group that contains only this process is used, as in a unit that was made for
-/// it.
+/// Version 1 is preferred if it has any of the limiting controllers, because a machine with both
+/// versions keeps its controllers there. Under systemd, this process may subdivide a version 2
+/// subtree only if the subtree was delegated. Systemd 251 and later mark such a folder with the
+/// attribute `user.delegate`. If the subtree wasn't delegated, this class asks systemd for a scope.
+/// If systemd refuses, the current cgroup is used provided that it contains only this process, as
+/// in a dedicated unit.
 final class GroupsFinder {
   static final String DELEGATION =
       """
@@ -98,7 +98,7 @@ final class GroupsFinder {
     return new NoGroups(why, DELEGATION);
   }
 
-  /// The reason why a group can't be divided, if there is one.
+  /// Returns the reason why a cgroup can't be subdivided, if there is one.
   private Optional<String> rejection(Path part, boolean inLeaf) {
     if (CgroupsV2.available(part).isEmpty()) {
       return Optional.of("the cgroup " + part + " has no controllers");

@@ -29,7 +29,8 @@ public final class HostTools {
   private static final String LOADER = "ld.so";
   private static final List<String> NAMES = List.of("sh", "bash", "find", "sleep", "tar");
 
-  /// A line of `ldd` for a library, or for the dynamic linker, which has no arrow and short name.
+  /// Matches a line of `ldd` output for a library, or for the dynamic linker, whose line has no
+  /// short name or arrow.
   private static final Pattern LIBRARY = Pattern.compile("\\s*(?:(\\S+) => )?(/.*) \\(0x\\w+\\)");
 
   private HostTools() {}

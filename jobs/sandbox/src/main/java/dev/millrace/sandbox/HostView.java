@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The machine's own files that sandboxed programs see, as options of bubblewrap. These are `/usr`,
-/// the folders beside it that belong to it, such as `/bin` and `/lib`, and the few files of `/etc`
-/// that the dynamic linker and the commands of a distribution need.
+/// The host files that sandboxed programs see, as bubblewrap options. These are `/usr`, the related
+/// top-level folders such as `/bin` and `/lib`, and the few files in `/etc` that the dynamic linker
+/// and a distribution's commands need.
 ///
-/// @param installed what its programs need elsewhere
-/// @param shared further folders, which an administrator has named
+/// @param installed the files outside `/usr` that installed programs need
+/// @param shared additional folders that an administrator has configured
 record HostView(List<String> options, InstalledFiles installed, List<Path> shared) {
   private static final List<String> BESIDE_USR =
       List.of("bin", "sbin", "lib", "lib32", "lib64", "libx32");

@@ -30,7 +30,7 @@ public record ImageFiles(Path root) {
 
   static final Path TOP = Path.of("/");
 
-  /// The kernel's limit for one path.
+  /// The kernel's limit on the symbolic links followed in one path.
   private static final int MAX_LINKS = 40;
 
   private static final int MAX_TEXT_BYTES = 1024 * 1024;
@@ -51,7 +51,7 @@ public record ImageFiles(Path root) {
   }
 
   /// Adds what container runtimes provide and programs rely on: an account for the sandbox's user,
-  /// the names of the loopback address, and a writable `/var/tmp`. Repeating it changes nothing.
+  /// the names of the loopback address, and a writable `/var/tmp`. Idempotent.
   public void prepare() throws IOException {
     String users = withEntry(text(Path.of("/etc/passwd")), ShownFiles.PASSWD);
     String groups = withEntry(text(Path.of("/etc/group")), ShownFiles.GROUP);
@@ -67,7 +67,7 @@ public record ImageFiles(Path root) {
 
   /// Follows links as they would be followed inside the sandbox.
   ///
-  /// @return the path in the image, without links; empty if nothing is there
+  /// @return the path in the image, without links; empty if the path doesn't exist
   public Optional<Path> resolve(Path inside) {
     Deque<Path> names = new ArrayDeque<>();
     inside.forEach(names::add);

@@ -81,7 +81,7 @@ final class ImageMounts {
             && files.folder(folder).isEmpty());
   }
 
-  /// The options that show the image's files. They come before all other mounts.
+  /// The options that mount the image's files. They come before all other mounts.
   ///
   /// @throws MillraceException INVALID_ARGUMENT, IO_ERROR
   List<String> root() {
@@ -167,8 +167,8 @@ final class ImageMounts {
     }
   }
 
-  /// bubblewrap gets names as UTF-8. If that changed a name, it could lead to a link in the image,
-  /// which bubblewrap would follow to the machine's files.
+  /// Rejects a name that wouldn't survive being passed to bubblewrap as UTF-8. An altered name
+  /// could refer to a link in the image, which bubblewrap would follow to the host's files.
   private static void requireExactName(String name) {
     boolean exact =
         "UTF-8".equals(System.getProperty("sun.jnu.encoding"))

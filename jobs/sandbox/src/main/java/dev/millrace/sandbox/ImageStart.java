@@ -21,8 +21,9 @@ final class ImageStart {
 
   private static final String CARRIER = "_v";
 
-  /// The first process stays, to adopt orphans and because the kernel gives it no default signal
-  /// handling. Its own standard error is closed, because it would report a signal there.
+  /// The script for the sandbox's first process. It stays alive to adopt orphans, and because the
+  /// kernel gives process 1 no default signal handling. Its own standard error is closed, because
+  /// it would report a signal there.
   private static final String FIRST_PROCESS =
       "exec 3>&2 2> /dev/null; (exec 2>&3 3>&-; %s); exit $?";
 

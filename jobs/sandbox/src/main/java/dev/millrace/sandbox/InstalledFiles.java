@@ -14,13 +14,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The files outside of `/usr` that installed programs need: their configuration, and what their
-/// packages generate. Thread-safe.
+/// Finds the files outside `/usr` that installed programs need: their configuration, and files that
+/// their packages generate. Thread-safe.
 ///
-/// `/etc` also has passwords and tokens, and some of them can be read by all users. So only named
-/// places are shown, and of these only what all users may read.
+/// `/etc` also contains passwords and tokens, some of them world-readable. So only an allowlist of
+/// locations is exposed, and within those only world-readable files.
 final class InstalledFiles {
-  /// The names in `/etc`.
+  /// The allowed names in `/etc`.
   private static final Pattern CONFIGURATION =
       Pattern.compile(
           "R|java(-.*)?|jvm(-.*)?|crypto-policies|fonts|(Image|Graphics)Magick.*|ghostscript|papersize"
@@ -30,8 +30,8 @@ final class InstalledFiles {
   private static final List<String> ELSEWHERE =
       List.of("etc/perl/XML", "var/cache/fontconfig", "var/lib/ghostscript", "var/lib/texmf");
 
-  /// Where the manuals of these programs put tokens and the passwords of proxies and mirrors. The
-  /// programs work without these files.
+  /// The names of files in which, according to these programs' manuals, users put tokens and
+  /// passwords for proxies and mirrors. These files are hidden, and the programs work without them.
   private static final Pattern SECRET =
       Pattern.compile(
           "(?i)R(environ|profile)\\.site|.*(passw|secret|private|token|credential).*|.*\\.key");
@@ -39,13 +39,13 @@ final class InstalledFiles {
   private static final int OTHERS_READ = 0004;
   private static final int OTHERS_ENTER = 0001;
 
-  /// A program that was just installed works after this time.
+  /// How long the list of files is cached. A newly installed program works after this time.
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /// A file, a link, or a folder with all that is in it.
+  /// A file, a link, or a whole folder that is exposed to sandboxes.
   ///
   /// @param inside its absolute path in a sandbox
-  /// @param options with which bubblewrap shows it
+  /// @param options the bubblewrap options that expose it
   record Shown(String inside, List<String> options) {}
 
   private final Path root;
@@ -102,15 +102,15 @@ final class InstalledFiles {
     return List.copyOf(all);
   }
 
-  /// Adds what may be shown of `path`, and returns whether that is all of it. A folder is one entry
-  /// where it can be, because each costs time at every start.
+  /// Adds the parts of `path` that may be exposed, and returns whether that is all of it. A folder
+  /// is added as a single entry where possible, because each entry slows down every start.
   private boolean add(Path path, List<Shown> all) {
     String inside = "/" + root.relativize(path);
     try {
       if (SECRET.matcher(String.valueOf(path.getFileName())).matches()) {
         return false;
       }
-      if (Files.isSymbolicLink(path)) { // To bind it would show its target, wherever that is.
+      if (Files.isSymbolicLink(path)) { // A bind would expose the link's target.
         all.add(
             new Shown(
                 inside, List.of("--symlink", Files.readSymbolicLink(path).toString(), inside)));
@@ -127,7 +127,7 @@ final class InstalledFiles {
         all.addAll(parts);
         return false;
       }
-      // It may be uninstalled before the next look.
+      // The file may be uninstalled before the list is refreshed.
       all.add(new Shown(inside, List.of("--ro-bind-try", path.toString(), inside)));
       return true;
     } catch (IOException | UncheckedIOException _) {

@@ -26,7 +26,7 @@ enum IsolationProperty {
     this.key = key;
   }
 
-  /// The name for people.
+  /// The name shown to users.
   String title() {
     return title;
   }

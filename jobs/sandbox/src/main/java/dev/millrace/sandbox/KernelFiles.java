@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Reads small files in `/proc` and in cgroups again and again. It keeps them open, because opening
+/// Repeatedly reads small files in `/proc` and in cgroups. It keeps them open, because opening
 /// costs several times as much as reading. Thread-safe.
 final class KernelFiles implements Closeable {
   @GuardedBy("this")

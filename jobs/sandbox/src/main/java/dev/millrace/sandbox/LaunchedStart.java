@@ -24,7 +24,8 @@ final class LaunchedStart implements ProgramStart {
   private static final List<String> DEVICES =
       List.of("/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom");
 
-  /// Public facts about the machine. The rest of `/proc` has other people's command lines.
+  /// Public information about the machine. The rest of `/proc` is excluded because it shows other
+  /// users' command lines.
   private static final List<String> MACHINE =
       List.of(
           "/proc/cpuinfo",
@@ -119,7 +120,7 @@ final class LaunchedStart implements ProgramStart {
         ControlFiles.write(members, process.pid());
       }
     } catch (IOException _) {
-      // These levels promise only the limits that are polled.
+      // These levels only guarantee the limits that are enforced by polling.
     }
   }
 

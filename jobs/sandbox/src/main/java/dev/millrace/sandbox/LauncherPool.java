@@ -6,16 +6,16 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/// The launchers that are waiting for a program. There are never more than the number of programs
-/// that ran at once. A launcher sees no data of its programs, so all jobs share them. Thread-safe.
+/// A pool of idle launchers. It never holds more than the peak number of concurrent programs. A
+/// launcher sees none of its programs' data, so all jobs share the pool. Thread-safe.
 final class LauncherPool implements AutoCloseable {
   private final Starter starter;
 
-  /// The most recently used is first.
+  /// The idle launchers, most recently used first.
   @GuardedBy("this")
   private final Deque<Launcher> idle = new ArrayDeque<>();
 
-  /// How many have stayed idle since the last call of [#removeIdle].
+  /// How many launchers have stayed idle since the last call of [#removeIdle].
   @GuardedBy("this")
   private int unused;
 

@@ -13,7 +13,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 
-/// The calls of the C library that the sandbox needs and the JDK lacks. Thread-safe.
+/// The C library functions that the sandbox needs and the JDK lacks. Thread-safe.
 final class Libc {
   static final int SIGTERM = 15;
   static final int SIGKILL = 9;
@@ -58,9 +58,9 @@ final class Libc {
     return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
   }
 
-  /// Makes a pipe without a writer, and returns the descriptor of its reading end.
+  /// Creates a pipe without a writer, and returns the descriptor of its read end.
   ///
-  /// @param capacityBytes is ignored when this user's pipes have all the memory that they may have
+  /// @param capacityBytes ignored if this user has reached the limit on pipe memory
   static int pipe(int capacityBytes) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment ends = arena.allocate(JAVA_INT, 2);
@@ -112,8 +112,8 @@ final class Libc {
     }
   }
 
-  /// The length of the names of a file's extended attributes, which include its access control
-  /// lists. It is -1 where a file can't have any.
+  /// Returns the total length of the names of a file's extended attributes, which include its
+  /// access control lists. Returns -1 if the file can't have any.
   static long attributeBytes(Path file) {
     try (Arena arena = Arena.ofConfined()) {
       return (long)

@@ -13,7 +13,7 @@ interface MachineFacts {
   /// Whether this process runs as root.
   boolean root();
 
-  /// The number of the user of this process.
+  /// The user id of this process.
   int user();
 
   /// The id of this process.
@@ -34,8 +34,8 @@ interface MachineFacts {
   /// The text of `/proc/PROCESS/cgroup`; empty when the process is gone.
   String groups(long process);
 
-  /// A setting of the kernel, by its path under `/proc/sys`. Absent when this kernel does not have
-  /// the setting.
+  /// Reads a kernel setting by its path under `/proc/sys`. Returns empty if this kernel doesn't
+  /// have the setting.
   Optional<String> setting(String name);
 
   /// The newest version of Landlock to use. Tests lower it to imitate older kernels.
@@ -43,9 +43,9 @@ interface MachineFacts {
     return Integer.MAX_VALUE;
   }
 
-  /// Whether systemd manages this machine and its tree of control groups.
+  /// Whether systemd manages this machine and its cgroup hierarchy.
   boolean systemd();
 
-  /// Folders that root can create and that users without rights can read, the best first.
+  /// Folders that root can create and that unprivileged users can read, in order of preference.
   List<Path> publicFolders();
 }

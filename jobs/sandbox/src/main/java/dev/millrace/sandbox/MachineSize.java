@@ -5,9 +5,8 @@ import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// The memory and the processors that the programs of this process can use. The JVM's own figures
-/// don't serve, because nodes that share a machine are each told a part of it.
-
+/// The memory and cores that this process's programs can use. The JVM's own figures aren't
+/// suitable, because nodes that share a machine are each configured with only a part of it.
 public record MachineSize(long memoryBytes, int processors) {
   /// Reads the size of this machine, or returns nothing on systems other than Linux.
   public static Optional<MachineSize> read() {
@@ -35,7 +34,7 @@ public record MachineSize(long memoryBytes, int processors) {
         .findFirst();
   }
 
-  /// The limit of the container or the service in which this process runs.
+  /// The memory limit of the container or service in which this process runs.
   static long memoryLimit(GroupMounts groups) {
     return Optional.ofNullable(groups.v1().get(Controller.MEMORY))
         .map(place -> lowest(place, "memory.limit_in_bytes"))

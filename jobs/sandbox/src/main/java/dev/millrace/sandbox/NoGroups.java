@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
-/// A machine without usable control groups.
+/// Stands in for cgroups on a machine that has no usable ones. It limits and measures nothing.
 record NoGroups(String detail, String remedy) implements ControlGroups {
   @Override
   public Set<Controller> controllers() {

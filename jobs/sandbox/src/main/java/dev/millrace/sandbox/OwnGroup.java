@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A control group that limits this process itself. It needs no root where the machine lets users
-/// have groups.
+/// A cgroup that limits this process itself. It doesn't require root if the machine lets users
+/// create cgroups.
 public final class OwnGroup implements AutoCloseable {
   private static final int THREADS = 4096;
   private static final String NAME = "millrace-volunteer";
@@ -20,7 +20,7 @@ public final class OwnGroup implements AutoCloseable {
   private final MachineFacts facts = new SystemFacts();
   private final Scopes scopes = new SystemdScopes(facts, starter, NAME);
 
-  /// The groups that the process has joined, each with the one to which it returns.
+  /// Maps each cgroup that the process has joined to the one to which it returns on close.
   private final Map<Path, Path> joined = new LinkedHashMap<>();
 
   private Optional<ControlGroup> group = Optional.empty();
@@ -74,12 +74,12 @@ public final class OwnGroup implements AutoCloseable {
     }
   }
 
-  /// Whether the kernel limits the processor time.
+  /// Whether the kernel limits this process's CPU time.
   public boolean limitsCores() {
     return limitsCores;
   }
 
-  /// Leaves the group, and removes it. It ends no process.
+  /// Leaves the cgroup and removes it, without killing any process.
   @Override
   public void close() {
     limitsCores = false;

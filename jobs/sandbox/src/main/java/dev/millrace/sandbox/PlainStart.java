@@ -8,10 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Starts programs without a sandbox, if the owner of the machine allows this. A program runs as
-/// the user of this process, with a clean environment, in a scratch folder that is removed after
-/// its end. It has its own session, which is killed as a whole. Control groups limit it, if the
-/// machine has them.
+/// Starts programs without a sandbox, if the machine's owner allows this. A program runs as this
+/// process's user, with a clean environment, in a scratch folder that is removed when it ends. It
+/// has its own session, which is killed as a whole. Cgroups limit it if the machine has them.
 final class PlainStart {
   private final SandboxResources resources;
   private final Path shell;
@@ -56,8 +55,8 @@ final class PlainStart {
             process, group, request.limits(), () -> true, killGroup, undo, Optional.empty()));
   }
 
-  /// Kills the session when there are no control groups. Processes that began their own session are
-  /// not reached.
+  /// Kills the program's session when there are no cgroups. Processes that started their own
+  /// session escape this.
   private void killSession(long leader) {
     try {
       List<String> kill =

@@ -30,7 +30,8 @@ final class PolledGroup implements ControlGroup {
   /// Shared pages are worth measuring only if they could add more than this to the total.
   private static final long NEGLIGIBLE_BYTES = 16 * ByteUnits.MIB;
 
-  /// Measuring shared pages walks the page tables, so it waits one poll for each this many bytes.
+  /// Measuring shared pages walks the page tables, so the next measurement is delayed by one poll
+  /// for every this many bytes in use.
   private static final long WALKED_BYTES_PER_POLL = 128 * ByteUnits.MIB;
 
   /// The memory of all processes, and that of the largest one. Both include files in memory.

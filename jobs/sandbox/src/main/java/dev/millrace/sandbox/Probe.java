@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The output of `look.sh` inside a sandbox. Pure. A property holds when there was at least one
-/// attempt to break it, and all attempts failed. So a run without attempts proves nothing.
+/// Interprets the output of the self-test script `look.sh`, which runs inside a sandbox. Pure. A
+/// property holds if there was at least one attempt to break it and all attempts failed, so a run
+/// without attempts proves nothing.
 record Probe(List<String> lines) {
   private static final String VARIABLE = "variable ";
   private static final String END = "end";
@@ -23,7 +24,8 @@ record Probe(List<String> lines) {
     return new Probe(output.lines().toList());
   }
 
-  /// @param end how the script ended; the report names it when the script did not get far enough
+  /// @param end how the script ended, which is included in the report if the script didn't get far
+  ///   enough
   Property property(IsolationProperty trait, SandboxEnd end) {
     List<String> broke = attempts("broke", trait);
     if (!broke.isEmpty()) {

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 final class ProcessIds {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessIds.class);
 
-  /// Multiples of the golden ratio are spread evenly, however many there are. Neighbouring ids
-  /// would not do, because many programs add the time to them.
+  /// The step between id ranges. Multiples of the golden ratio are evenly spread, however many
+  /// there are. Consecutive ids wouldn't work, because many programs add the time to them.
   private static final int GOLDEN_STEP = 0x9E37_79B9;
 
   /// The highest first ids under the two usual values of `kernel.pid_max`.

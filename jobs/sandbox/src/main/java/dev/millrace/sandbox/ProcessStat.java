@@ -13,9 +13,9 @@ import java.util.function.IntToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What `/proc` says about one process. See proc_pid_stat(5).
+/// The state of one process, as read from `/proc`. See proc_pid_stat(5).
 ///
-/// @param childCpuNanos the CPU time of the children that it has waited for
+/// @param childCpuNanos the CPU time of the children that the process has waited for
 record ProcessStat(
     long id,
     String name,
@@ -61,7 +61,7 @@ record ProcessStat(
     return ownCpuNanos + childCpuNanos;
   }
 
-  /// Whether it has exited, and only waits for its parent.
+  /// Whether the process has exited, and is only waiting to be reaped by its parent.
   boolean isDead() {
     return (state == 'Z' || state == 'X') && threads <= 1;
   }
@@ -71,7 +71,8 @@ record ProcessStat(
     return FIRST_IN_NAMESPACE.matcher(read("status")).find();
   }
 
-  /// The numbers in one of its files with lines such as `RssAnon: 120 kB`, without their units.
+  /// Parses one of the process's `/proc` files with lines such as `RssAnon: 120 kB`, dropping the
+  /// units.
   Map<String, Long> numbers(String file) {
     Map<String, Long> numbers = new HashMap<>();
     Matcher line = NUMBER.matcher(read(file));
@@ -81,7 +82,7 @@ record ProcessStat(
     return numbers;
   }
 
-  /// One of its files, or an empty text if that can't be read.
+  /// Reads one of the process's `/proc` files, or returns an empty string if that fails.
   String read(String file) {
     return read(id, file);
   }

@@ -11,10 +11,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/// A pipe that carries one stream after another. Only a reading end stays open. Each stream opens
-/// its own ends through `/proc`, and is over when its last writer has closed.
+/// A pipe that carries successive streams. Only a read end stays open between them. Each stream
+/// opens its own ends through `/proc`, and ends when its last writer closes.
 ///
-/// A named pipe would not do: a program that opens `/dev/stdin` after the last byte was written
+/// A named pipe wouldn't work: a program that opens `/dev/stdin` after the last byte was written
 /// would wait for another writer.
 final class ReusablePipe {
   private final Path path;
@@ -34,12 +34,12 @@ final class ReusablePipe {
     return path;
   }
 
-  /// Opens a writing end. Closing it ends a write that waits.
+  /// Opens a write end. Closing it aborts a blocked write.
   OutputStream openWriter() throws IOException {
     return Channels.newOutputStream(FileChannel.open(path, StandardOpenOption.WRITE));
   }
 
-  /// Opens a reading end. Closing it ends a read that waits.
+  /// Opens a read end. Closing it aborts a blocked read.
   InputStream openReader() throws IOException {
     FileChannel channel = FileChannel.open(path);
     // The JDK's own stream over a channel would try to seek.

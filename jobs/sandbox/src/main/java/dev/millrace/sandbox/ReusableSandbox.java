@@ -18,8 +18,9 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A sandbox whose first process, `init.sh`, starts one run after another. It ends with the first
-/// run that fails, or that leaves anything which is not removed. See decision 208. Thread-safe.
+/// A sandbox whose first process, `init.sh`, starts one run after another. The sandbox ends after
+/// the first run that fails, or that leaves behind anything that isn't cleaned up. See decision
+/// 208. Thread-safe.
 ///
 /// ```
 /// idle ──▶ running ──▶ finished ──▶ idle      start, the program's end, the run's close
@@ -29,13 +30,15 @@ final class ReusableSandbox implements AutoCloseable {
   /// A sandbox ends when it has no run for this long.
   static final long IDLE_MILLIS = 2_000;
 
-  /// The first process has the same limit of processor time as a run, and must not reach it.
+  /// The maximum number of runs per sandbox. The first process has the same CPU time limit as a
+  /// run, and must not reach it.
   private static final int MAX_RUNS = 1_000;
 
-  /// The size of the pipes for input and output. Fewer and larger writes save processor time.
+  /// The size of the input and output pipes. Fewer, larger writes save CPU time.
   private static final int DATA_PIPE_BYTES = 256 * 1024;
 
-  /// An input pipe of this size saves more, and is the largest that Linux allows by default.
+  /// An input pipe of this size saves even more CPU time, and is the largest that Linux allows by
+  /// default.
   private static final int LARGE_PIPE_BYTES = 1024 * 1024;
 
   /// When an ordinary user's pipes hold 64 MiB, Linux limits all new ones to 8 KiB. So the large
@@ -44,7 +47,8 @@ final class ReusableSandbox implements AutoCloseable {
 
   private static final int ERROR_PIPE_BYTES = 64 * 1024;
 
-  /// Tools such as `grep` end with 1 when nothing is wrong.
+  /// The exit statuses after which the sandbox may be reused. Tools such as `grep` exit with 1 when
+  /// nothing is wrong.
   private static final Set<String> USUAL_STATUSES = Set.of("0", "1");
 
   private static final String INIT = CommandWrapper.FOR_INIT + StartScript.resource("init.sh");
@@ -99,7 +103,8 @@ final class ReusableSandbox implements AutoCloseable {
 
   /// Sets up a sandbox with the files and the limits of `request`.
   ///
-  /// @throws MillraceException as [SandboxedStart#start]; IO_ERROR also when it ends at once
+  /// @throws MillraceException as for [SandboxedStart#start], and IO_ERROR if the sandbox ends
+  ///   immediately
   static ReusableSandbox open(SandboxedStart start, SandboxRequest request) {
     Undo undo = new Undo();
     ReusableSandbox sandbox = undo.orUndo(() -> new ReusableSandbox(start, request, undo));
@@ -107,8 +112,8 @@ final class ReusableSandbox implements AutoCloseable {
     return sandbox;
   }
 
-  /// Starts the command of `request` with its variables. Returns nothing when this sandbox has a
-  /// run, or has ended.
+  /// Starts the command of `request` with its variables. Returns nothing if this sandbox is busy or
+  /// has ended.
   Optional<RunningProgram> start(SandboxRequest request) {
     return start(request, Optional.empty());
   }
@@ -136,7 +141,7 @@ final class ReusableSandbox implements AutoCloseable {
       attempt.stdin().write(commands.getBytes(UTF_8));
       attempt.stdin().flush();
     } catch (IOException _) {
-      // The sandbox has ended, and its end says why.
+      // The sandbox has ended, and its exit status will report why.
     }
   }
 
@@ -152,8 +157,8 @@ final class ReusableSandbox implements AutoCloseable {
     }
   }
 
-  /// When the sandbox can't serve another run, it exits with the status. The run then ends exactly
-  /// like a program that has a sandbox of its own.
+  /// Handles the exit status of a run. If the sandbox can't serve another run, it is told to exit
+  /// with that status. The run then ends exactly like a program that has its own sandbox.
   private synchronized void finish(String status) {
     if (current != null
         && USUAL_STATUSES.contains(status)
@@ -215,7 +220,7 @@ final class ReusableSandbox implements AutoCloseable {
     }
   }
 
-  /// Lets a run act on the sandbox, but never on the next run.
+  /// Runs an action only if `run` is still the current run, so that it never affects the next one.
   private synchronized void whileCurrent(Run run, Runnable action) {
     if (run.equals(current)) {
       action.run();
@@ -226,8 +231,8 @@ final class ReusableSandbox implements AutoCloseable {
   private final class Run implements RunningProgram {
     private final Undo streams;
 
-    /// Closes this process's writing ends. Until then the outputs don't end, although the program
-    /// may not have opened them yet.
+    /// Closes this process's write ends. They keep the outputs from reaching end of file before the
+    /// program has opened them.
     private final Undo writers = new Undo();
 
     private final OutputStream stdin;

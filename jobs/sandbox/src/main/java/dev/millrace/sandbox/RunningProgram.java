@@ -5,10 +5,10 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/// A program that was started. Thread-safe, but only one thread may use each stream. That should be
-/// a platform thread, because a virtual one can block its carrier there.
+/// A program that has been started. Thread-safe, but only one thread may use each stream. That
+/// should be a platform thread, because a virtual thread can block its carrier on these streams.
 ///
-/// Read both outputs, because a program waits when a pipe is full. Writing to a program that has
+/// Read both outputs, because a program blocks when a pipe is full. Writing to a program that has
 /// closed its input fails with an `IOException`, which does not mean that the program failed.
 public interface RunningProgram extends AutoCloseable {
   OutputStream stdin();
@@ -17,10 +17,10 @@ public interface RunningProgram extends AutoCloseable {
 
   InputStream stderr();
 
-  /// Waits for the end. When this returns, no process of the program is left.
+  /// Waits for the program to end. When this returns, none of its processes is left.
   ///
-  /// @throws dev.millrace.base.MillraceException INTERRUPTED when this thread is interrupted; what
-  ///   its scratch on a disk has failed with
+  /// @throws dev.millrace.base.MillraceException INTERRUPTED if this thread is interrupted, and any
+  ///   failure of the program's on-disk scratch space
   SandboxEnd await();
 
   /// Waits until the program runs [BackgroundProcesses#HOLD] and its other processes have exited or
@@ -37,8 +37,8 @@ public interface RunningProgram extends AutoCloseable {
     return false;
   }
 
-  /// Whether one of its processes or threads could not start because of its limit. Known after the
-  /// end.
+  /// Whether a process or thread failed to start because of the process limit. This is known only
+  /// after the program has ended.
   default boolean reachedProcessLimit() {
     return false;
   }
@@ -47,9 +47,9 @@ public interface RunningProgram extends AutoCloseable {
   /// the program has ended.
   void kill();
 
-  /// Sends SIGTERM to the program's processes, and returns. Those that are left five seconds later
-  /// are killed. However the program then exits, its end is that of [#kill]. A program that reaches
-  /// its time limit gets the same signals.
+  /// Sends SIGTERM to the program's processes, and returns. Any that remain five seconds later are
+  /// killed. However the program then exits, its outcome is the same as after [#kill]. A program
+  /// that reaches its time limit gets the same signals.
   default void terminate() {
     kill();
   }
@@ -68,14 +68,14 @@ public interface RunningProgram extends AutoCloseable {
 
   void resume();
 
-  /// Lets its time limit begin again, for a program that was started before its work.
+  /// Restarts the time limit, for a program that was started ahead of its work.
   ///
-  /// @return false when it has ended, or is being ended
+  /// @return false if the program has ended or is being stopped
   default boolean restartTime() {
     return false;
   }
 
-  /// The processor time of all its processes so far, including children that have ended.
+  /// The CPU time of all the program's processes so far, including children that have ended.
   long cpuNanos();
 
   /// The memory that it uses now, including scratch files but not the page cache. It is 0 after the
@@ -84,8 +84,8 @@ public interface RunningProgram extends AutoCloseable {
     return 0;
   }
 
-  /// The most memory that it used at the same time, including scratch files; 0 when the machine
-  /// doesn't report it. Earlier runs in the same sandbox count too.
+  /// The program's peak memory usage, including scratch files, or 0 if the machine doesn't report
+  /// it. Earlier runs in the same sandbox count too.
   long memoryPeakBytes();
 
   /// Kills the program if it still runs, waits for its end, and removes what it left. Idempotent.

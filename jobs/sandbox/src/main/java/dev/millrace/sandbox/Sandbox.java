@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// Runs foreign programs isolated from everything else on this machine. Thread-safe.
+/// Runs untrusted programs in isolation from everything else on this machine. Thread-safe.
 public interface Sandbox {
   /// The result of the sandbox's self-test on this machine. The first call runs the test, which
   /// takes about a second. A complete report is kept. An incomplete report is kept for ten seconds,
@@ -17,13 +17,14 @@ public interface Sandbox {
   /// machine. Such a program ends with status 127 or 126, as in a shell, and its standard error
   /// says why.
   ///
-  /// @throws dev.millrace.base.MillraceException SANDBOX_INCOMPLETE with the remedy, when the
-  ///   report is incomplete and the order requires a sandbox; NO_SUCH_FILE, ACCESS_DENIED when a
-  ///   file of the order cannot be shown; IO_ERROR when the machine cannot start a process
+  /// @throws dev.millrace.base.MillraceException SANDBOX_INCOMPLETE, with a remedy, if the report
+  ///   is incomplete and the request requires a sandbox; NO_SUCH_FILE or ACCESS_DENIED if a file in
+  ///   the request can't be exposed; IO_ERROR if the machine can't start a process
   RunningProgram start(SandboxRequest request);
 
-  /// Starts one of the many runs of a user's command. It may get the sandbox of an earlier run of
-  /// its job, but finds no file or process of that run. Its process ids differ from other runs'.
+  /// Starts one of the many runs of a user's command. The run may reuse the sandbox of an earlier
+  /// run of its job, but sees none of that run's files or processes. Its process ids differ from
+  /// those of other runs.
   default RunningProgram start(SandboxRequest request, CommandRun run) {
     return start(run.wrapped(request));
   }
@@ -31,15 +32,16 @@ public interface Sandbox {
   /// Ends the sandboxes that wait for further runs of a job. Otherwise they end within seconds.
   default void endJob(String job) {}
 
-  /// The place for each [ReadOnlyFolder]. The user of the programs can enter it, and no other user.
-  /// It is made when it is missing. The caller empties and removes it, because it may hold a mount.
+  /// Returns the parent folder for every [ReadOnlyFolder], creating it if necessary. The user that
+  /// programs run as can enter it, but no other user can. The caller must empty and remove it,
+  /// because it may contain a mount.
   ///
   /// @throws dev.millrace.base.MillraceException IO_ERROR
   Path viewFolder();
 
-  /// Makes an empty folder for an [EnvironmentFolder]. It belongs to the user of the programs, and
-  /// no other user can reach it. The caller removes it with [Folders#remove]. Otherwise it ends
-  /// with the sandbox.
+  /// Creates an empty folder for an [EnvironmentFolder]. It belongs to the user that programs run
+  /// as, and no other user can reach it. The caller removes it with [Folders#remove], or else it is
+  /// removed when the sandbox closes.
   ///
   /// @throws dev.millrace.base.MillraceException IO_ERROR
   Path newEnvironmentFolder();
@@ -57,7 +59,8 @@ public interface Sandbox {
     return List.of();
   }
 
-  /// Where this machine has a tool that the sandbox hides from programs.
+  /// Returns the path of a tool that is installed on this machine but hidden from sandboxed
+  /// programs.
   ///
   /// @param tool a name, or an absolute path
   default Optional<Path> hidden(String tool) {

@@ -7,10 +7,10 @@ import dev.millrace.base.MillraceException;
 ///
 /// @param memoryBytes the memory of all its processes together, at least 8 MiB. It includes
 ///   `/dev/shm`, and the scratch files, unless they are in a [DiskScratch]
-/// @param processes the number of processes and threads at the same time; at least 1
-/// @param cores processor time for each second, over all cores; 0.01 to 4096
-/// @param scratchBytes the size of `/tmp` and `/out` together, at least 64 KiB.
-/// @param timeMillis the time from the start, without pauses; at least 1
+/// @param processes the number of concurrent processes and threads; at least 1
+/// @param cores CPU seconds per second, summed over all cores; 0.01 to 4096
+/// @param scratchBytes the size of `/tmp` and `/out` together, at least 64 KiB
+/// @param timeMillis the elapsed time, excluding pauses; at least 1
 public record SandboxLimits(
     long memoryBytes, int processes, double cores, long scratchBytes, long timeMillis) {
   private static final long MIN_MEMORY_BYTES = 8 * ByteUnits.MIB;

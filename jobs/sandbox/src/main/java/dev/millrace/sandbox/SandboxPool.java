@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The sandboxes that the runs of jobs use in turn. Runs of different jobs never share one. A job
-/// has at most as many as it had runs at the same time. Thread-safe.
+/// A pool of sandboxes that successive runs of a job reuse. Runs of different jobs never share a
+/// sandbox. A job has at most as many sandboxes as it had concurrent runs. Thread-safe.
 final class SandboxPool {
   private static final Logger LOG = LoggerFactory.getLogger(SandboxPool.class);
 
@@ -21,7 +21,7 @@ final class SandboxPool {
 
   /// Everything about a sandbox that is fixed when it is set up.
   ///
-  /// @param identities tell a file from one that has taken its place
+  /// @param identities distinguish each file from a later replacement at the same path
   private record Key(String job, SandboxRequest setUp, List<Map<String, Object>> identities) {
     static Key of(String job, SandboxRequest request) {
       return new Key(
@@ -37,7 +37,8 @@ final class SandboxPool {
 
   private final List<Member> members = new CopyOnWriteArrayList<>();
 
-  /// Starts a run in a sandbox of its job. Returns nothing when it needs a sandbox of its own.
+  /// Starts a run in one of its job's sandboxes. Returns nothing if the run needs a single-use
+  /// sandbox.
   Optional<RunningProgram> start(
       SandboxedStart start, SandboxRequest request, String job, Optional<CommandWrapper> wrapper) {
     if (!canShare(request)) {
@@ -69,7 +70,7 @@ final class SandboxPool {
         members.add(new Member(key, sandbox));
       }
     } catch (MillraceException e) {
-      // A sandbox of its own may work. Otherwise it gives the run the right failure.
+      // A single-use sandbox may still work. If not, it will report the proper error.
       LOG.info("event=sandbox-not-reusable job={} reason=\"{}\"", key.job(), e.getMessage());
       return Optional.empty();
     }

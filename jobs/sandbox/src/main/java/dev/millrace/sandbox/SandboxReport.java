@@ -21,7 +21,7 @@ public record SandboxReport(SandboxLevel level, List<Property> properties) {
     Check.that(!properties.isEmpty(), "a report without properties");
   }
 
-  /// One thing that programs can't do.
+  /// One isolation property: something that programs must not be able to do.
   ///
   /// @param name a few words, the same on every machine
   /// @param needed whether programs are refused when the property doesn't hold. False for
@@ -96,8 +96,8 @@ public record SandboxReport(SandboxLevel level, List<Property> properties) {
     return processors ? List.of("processors") : List.of();
   }
 
-  /// Why foreign programs are refused, in one line: the first needed property that doesn't hold,
-  /// and the remedy. Only for a report that is not complete.
+  /// Explains in one line why programs are refused: the first needed property that doesn't hold,
+  /// and its remedy. Call this only on an incomplete report.
   public String refusal() {
     Property missing =
         properties.stream()

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// One attempt to run a program.
+/// A request to run one program in the sandbox.
 ///
 /// @param command the program and its arguments. The program is a path inside the sandbox, or a
 ///   name that is found in `/usr/local/bin` or `/usr/bin`. Other users of this machine can see the
@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 /// @param trust how far the program is confined. Without namespaces, [RealPaths] replaces paths
 ///   such as `/program/run.sh` in the command and its variables
 /// @param folders folders that the program can read but not change
-/// @param software the environment with its programs and libraries. It needs a sandbox
+/// @param software an unpacked environment with programs and libraries. It requires a sandbox
 /// @param image replaces the machine's files. The program is then looked up in the `PATH` of
 ///   `environment`, and gets no standard variables
 public record SandboxRequest(
@@ -176,8 +176,8 @@ public record SandboxRequest(
     return VARIABLE.matcher(name).matches();
   }
 
-  /// The size of the largest file that the program has room for: in its scratch, in shared memory,
-  /// or in the environment that it unpacks. A writable bind enforces its own limit.
+  /// The size of the largest file that the program has space for: in its scratch folder, in shared
+  /// memory, or in the environment that it unpacks. A writable bind enforces its own limit.
   long fileBytes() {
     if (image.stream().flatMap(root -> root.binds().stream()).anyMatch(Bind::writable)) {
       return UNLIMITED_BYTES;
@@ -187,8 +187,8 @@ public record SandboxRequest(
         : Math.max(limits.scratchBytes(), limits.memoryBytes());
   }
 
-  /// The variables in every program's environment, unless the order replaces them. Only the locale
-  /// for characters is set. With `LANG`, each process would open a dozen more files without any
+  /// The variables in every program's environment, unless the request overrides them. Only the
+  /// character locale is set, because with `LANG` each process would open a dozen more files for no
   /// benefit.
   public static Map<String, String> standardEnvironment() {
     return Map.of(

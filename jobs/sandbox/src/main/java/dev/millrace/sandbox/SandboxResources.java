@@ -21,21 +21,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Everything that a sandbox has set up on its machine: its files, its control groups, and the
-/// thread that starts processes. Thread-safe.
+/// Everything that a sandbox has set up on its machine: its files, its cgroups, and the thread that
+/// starts processes. Thread-safe.
 ///
 /// ```
 /// <folder>/filter             the seccomp program
-/// <folder>/groups             which control groups were made
-/// <folder>/attempts/…         of attempts that are under way
+/// <folder>/groups             the list of cgroups that were created
+/// <folder>/attempts/…         the files of running attempts
 /// <folder>/shown              what programs see; for root <a public folder>/TAG
 /// <shown>-views               stored files that programs see
 /// <shown>-environments        unpacked environments
 /// <shown>-runs                the folders of runs without namespaces
-/// <shown>-scratch             the mount of scratch that is on a disk
+/// <shown>-scratch             the mount for on-disk scratch space
 /// ```
 ///
-/// If the process is killed, the next start removes what it left.
+/// If the process is killed, the next start removes what it left behind.
 final class SandboxResources implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SandboxResources.class);
   private static final int TAG_BYTES = 6;
@@ -101,7 +101,7 @@ final class SandboxResources implements AutoCloseable {
     }
   }
 
-  /// The name of the sandbox's folders in the trees of control groups.
+  /// The name of the sandbox's folders in the cgroup hierarchies.
   static String groupsName(Path folder) {
     return "millrace-" + tag(folder);
   }
@@ -144,7 +144,7 @@ final class SandboxResources implements AutoCloseable {
     return clock;
   }
 
-  /// The control groups. They are opened at the first call, because this may need a request to
+  /// Returns the cgroups. They are opened on the first call, because that may require a request to
   /// systemd.
   ///
   /// @throws MillraceException IO_ERROR
@@ -233,10 +233,10 @@ final class SandboxResources implements AutoCloseable {
     T make(String name, ControlGroup group, Undo undo) throws IOException;
   }
 
-  /// Gives an attempt its name and its control group. If the preparation fails, everything is
+  /// Gives an attempt its name and its cgroup, and runs `preparation`. If that fails, everything is
   /// removed.
   ///
-  /// @throws MillraceException IO_ERROR, and what `preparation` throws
+  /// @throws MillraceException IO_ERROR, and any error from `preparation`
   <T> T prepare(Preparation<T> preparation) {
     Undo undo = new Undo();
     return undo.orUndo(() -> {
@@ -297,7 +297,7 @@ final class SandboxResources implements AutoCloseable {
       closeGroups();
       Files.deleteIfExists(filter());
       Files.deleteIfExists(attemptsFolder());
-      if (cleared) { // Otherwise the folder tells the next start to look for remains.
+      if (cleared) { // If left, it signals leftovers to the next start.
         Files.deleteIfExists(folder);
       }
     } catch (IOException e) {

@@ -10,12 +10,13 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
-/// What a run can change in its sandbox, as it is seen from outside. A sandbox is used again only
-/// while this equals its state before the first run.
+/// A snapshot, taken from outside, of everything that a run can change in its sandbox. A sandbox is
+/// reused only while this equals its state before the first run.
 ///
-/// @param files the mode and the attributes of each file that runs own, by its path
-/// @param inherited the limits and priorities that runs get from the first process
-/// @param traffic the counters of the network, where a closed connection still holds its port
+/// @param files the mode and attributes of each file that runs own, by path
+/// @param inherited the limits and priorities that runs inherit from the first process
+/// @param traffic the network counters, which matter because a closed connection still holds its
+///   port
 record SandboxState(Map<Path, List<Object>> files, List<String> inherited, String traffic) {
   private static final List<String> WRITABLE = List.of("tmp", "dev/shm", "dev/mqueue", "dev/pts");
 

@@ -15,9 +15,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Starts programs in bubblewrap. A shell executes `setpriv`, which drops the rights of root, and
-/// this executes `bwrap`. All of them are the same process. So an attempt needs only the two
-/// processes of bubblewrap in addition to the program.
+/// Starts programs in bubblewrap. A shell executes `setpriv`, which drops root's privileges and
+/// then executes `bwrap`. All three are the same process, so an attempt needs only bubblewrap's two
+/// processes in addition to the program.
 final class SandboxedStart implements ProgramStart {
   private final SandboxResources resources;
   private final ShownFiles shown;
@@ -105,7 +105,7 @@ final class SandboxedStart implements ProgramStart {
       attempt.stdin().write('\n');
       attempt.stdin().flush();
     } catch (IOException _) {
-      // The sandbox has ended, and its end says why.
+      // The sandbox has ended, and its exit status will report why.
     }
     return attempt;
   }
@@ -115,10 +115,10 @@ final class SandboxedStart implements ProgramStart {
     ids.vary(firstProcess);
   }
 
-  /// Starts a shell as the first process of a sandbox like that of `request`. It reads its commands
-  /// from standard input.
+  /// Starts a shell as the first process of a sandbox that is configured as in `request`. The shell
+  /// reads its commands from standard input.
   ///
-  /// @param pipes three pipes, which it gets as the descriptors 3 to 5
+  /// @param pipes three pipes, which the shell receives as descriptors 3 to 5
   Attempt startInit(SandboxRequest request, List<Path> pipes) throws IOException {
     for (Path pipe : pipes) {
       handOver(pipe);
@@ -189,7 +189,8 @@ final class SandboxedStart implements ProgramStart {
         });
   }
 
-  /// A program that opens `/dev/stdin` opens its pipe again, which only the owner may do.
+  /// Transfers ownership of a pipe to the programs' user. A program that opens `/dev/stdin` reopens
+  /// its pipe, which only the owner may do.
   private void handOver(Path pipe) throws IOException {
     if (tools.setpriv().isPresent()) {
       Files.setAttribute(pipe, "unix:uid", RunAs.OUTSIDE);
@@ -202,7 +203,8 @@ final class SandboxedStart implements ProgramStart {
         handOver(Path.of("/proc/" + shell.pid() + "/fd/" + stream));
       }
     } catch (IOException _) {
-      // The shell has ended, and says why. Or root lacks the right, and only these names fail.
+      // Either the shell has ended and will report why, or root lacks the permission, which only
+      // breaks paths such as `/dev/stdin`.
     }
   }
 

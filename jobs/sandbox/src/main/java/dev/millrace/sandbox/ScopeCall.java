@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// Builds the command that asks systemd for a transient scope which the caller may divide.
+/// Builds the command that asks systemd for a transient scope that is delegated to the caller.
 /// `busctl`, which comes with systemd, calls `StartTransientUnit`. Pure.
 /// (org.freedesktop.systemd1(5))
 ///
-/// The scope gets the limits of the node's own group, for all programs together.
+/// The scope gets the limits of the node's own cgroup, which then apply to all programs together.
 final class ScopeCall {
   private static final String SERVICE = "org.freedesktop.systemd1";
   private static final String OBJECT = "/org/freedesktop/systemd1";
@@ -80,7 +80,7 @@ final class ScopeCall {
     }
   }
 
-  /// @param value the microseconds in each period, and the length of the period
+  /// @param value the content of `cpu.max`: the quota and the period, in microseconds
   private void processors(String value) {
     if (value.matches("[0-9]+ [1-9][0-9]*")) {
       int space = value.indexOf(' ');

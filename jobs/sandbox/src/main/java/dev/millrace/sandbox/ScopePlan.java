@@ -2,14 +2,13 @@ package dev.millrace.sandbox;
 
 import java.nio.file.Path;
 
-/// How a process under systemd gets control groups that it may divide. It asks the system's manager
-/// or the user's manager for a transient scope. Each scope starts with one process. Pure.
+/// How a process under systemd obtains a cgroup that it may subdivide: by asking the system's or
+/// the user's service manager for a transient scope. Each scope starts with one process. Pure.
 ///
 /// A process is never moved out of a service, because the limits and other settings of its unit
-/// must continue to apply. If this user may write to the whole tree, programs get a scope beside
-/// the node. A login session belongs to root, and only the manager can move a process out of it. In
-/// this case the node itself moves into the scope, and the groups of programs are in the same
-/// scope.
+/// must continue to apply. If this user may write to the whole hierarchy, programs get a scope
+/// beside the node. A login session belongs to root, and only the manager can move a process out of
+/// it. In that case the node itself moves into the scope, which also holds the programs' cgroups.
 enum ScopePlan {
   /// Root asks the system's manager for a scope that holds only programs.
   SYSTEM_BESIDE,

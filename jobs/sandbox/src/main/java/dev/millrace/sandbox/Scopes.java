@@ -2,18 +2,18 @@ package dev.millrace.sandbox;
 
 import java.nio.file.Path;
 
-/// Requests control groups from systemd that this process may divide.
+/// Asks systemd for scopes: cgroups that this process may subdivide.
 interface Scopes extends AutoCloseable {
   /// The result of a request.
   sealed interface Answer {
-    /// A scope.
+    /// The scope was granted.
     ///
     /// @param process the process in the scope: this one, or one that keeps the scope alive until
     ///   [Scopes#close]
     /// @param groups the text of that process's `/proc/PID/cgroup`
     record Given(long process, String groups) implements Answer {}
 
-    /// No scope.
+    /// The request was refused.
     ///
     /// @param why the reason, in a few words
     record Refused(String why) implements Answer {}

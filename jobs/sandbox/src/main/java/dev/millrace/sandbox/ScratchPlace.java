@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides where the scratch of a program is, and keeps the mount point for that on a disk.
-
+/// Decides whether a program's scratch space is in memory or on disk, and manages the mount point
+/// for on-disk scratch.
 final class ScratchPlace {
   private static final Logger LOG = LoggerFactory.getLogger(ScratchPlace.class);
   private static final String SUFFIX = "-scratch";

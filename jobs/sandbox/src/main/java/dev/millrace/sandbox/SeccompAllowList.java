@@ -15,9 +15,9 @@ import java.util.List;
 
 /// The seccomp program of the restricted level, built from `allowed-calls.txt`.
 ///
-/// A program there usually has the node's user id. Landlock keeps it from opening the node's files
-/// and memory. This filter removes the other things that a user may do to their own files and
-/// processes, and all networking.
+/// A program at that level usually runs with the node's user id. Landlock keeps it from opening the
+/// node's files and memory. This filter blocks the other things that a user may do to their own
+/// files and processes, and all networking.
 final class SeccompAllowList {
   private enum Rule {
     ALLOW,
@@ -149,7 +149,8 @@ final class SeccompAllowList {
     allowOrDeny();
   }
 
-  /// One of a pair of datagram sockets could send to any named socket.
+  /// Allows only stream and sequenced-packet pairs, because a datagram socket from a pair could
+  /// send to any named socket.
   private void socketPair(int call) {
     filter.jump(JUMP_EQUAL, call, 0, 8);
     filter.add(LOAD_WORD, ARGUMENT_0);

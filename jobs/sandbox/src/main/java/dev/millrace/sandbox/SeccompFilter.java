@@ -49,8 +49,8 @@ final class SeccompFilter {
   /// All `CLONE_NEW…` flags that `clone` takes.
   static final int NAMESPACES = 0x7E02_0000;
 
-  /// The first number of x32's own calls. (With bit 30 set, any number is a call of x32.) If a
-  /// later kernel adds calls from this number on, they do not exist for sandboxed programs.
+  /// The first number of x32's own calls. (With bit 30 set, any number is an x32 call.) If a later
+  /// kernel adds calls from this number on, they fail with `ENOSYS` in the sandbox.
   private static final int X32 = 512;
 
   private static final int NUMBER = 0;
@@ -63,7 +63,6 @@ final class SeccompFilter {
   private static final int[] FAMILIES = {1, 2, 10, 16};
   private static final int LONGEST_JUMP = 255;
 
-  /// One instruction.
   private record Instruction(int code, int ifTrue, int ifFalse, int operand) {}
 
   private final List<Instruction> program = new ArrayList<>();
@@ -74,7 +73,7 @@ final class SeccompFilter {
     writeCommon(architecture);
   }
 
-  /// The program for programs of `architecture`.
+  /// Returns the compiled filter for programs of `architecture`.
   static byte[] bytes(Architecture architecture) {
     SeccompFilter filter = new SeccompFilter(architecture);
     filter.writeDenyList(architecture);

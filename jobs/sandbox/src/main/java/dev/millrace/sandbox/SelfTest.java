@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /// than a second, and twenty times as long on a machine that is emulated or very busy. One run
 /// tests all properties that can be tested together. Four more runs test one limit each.
 final class SelfTest {
-  /// Ends a run that hangs.
+  /// The time limit that stops a test run that hangs.
   private static final int HANG_MILLIS = 120_000;
 
   private static final SandboxLimits LOOK =
@@ -36,7 +36,7 @@ final class SelfTest {
   private static final SandboxLimits MEMORY =
       new SandboxLimits(32 * ByteUnits.MIB, 32, 4, ByteUnits.MIB, HANG_MILLIS);
 
-  /// The program is held back, so it need not reach its end.
+  /// The limits for the CPU test. The program is throttled, so it doesn't have to finish.
   private static final SandboxLimits PROCESSOR =
       new SandboxLimits(32 * ByteUnits.MIB, 8, 0.03, ByteUnits.MIB, 10_000);
 
@@ -49,13 +49,14 @@ final class SelfTest {
   /// it.
   private static final int FORK_MILLIS = 1_000;
 
-  /// The time for setting up this many sandboxes shows how fast the machine is at the moment.
+  /// The process limit test is given extra time for this many sandbox starts, so that its time
+  /// limit reflects the machine's current speed.
   private static final int FORK_STARTS = 5;
 
   private static final int FORKS = 48;
   private static final int OUTPUT_BYTES = 256 * 1024;
 
-  /// How often the test looks for a killed process, with a millisecond between the attempts.
+  /// How many times the test checks for a killed process, at intervals of a millisecond.
   private static final int MAX_POLLS = 1_000;
 
   private static final String EAT_MEMORY =
@@ -64,8 +65,8 @@ final class SelfTest {
   private static final String FORK =
       "i=0; while [ $i -lt " + FORKS + " ]; do sleep 9 & i=$((i + 1)); echo forked; done";
 
-  /// Uses more than the share of one period. The set-up of the sandbox alone nearly uses this
-  /// share. With a larger share, the program would not reach the limit on a busy machine.
+  /// Uses more than one period's CPU quota. Setting up the sandbox alone nearly uses that quota.
+  /// With a larger quota, the program wouldn't reach the limit on a busy machine.
   private static final String BURN =
       "burn() { i=0; while [ $i -lt 5000 ]; do i=$((i + 1)); done; }; burn & burn; wait";
 
@@ -88,7 +89,7 @@ final class SelfTest {
   /// How a run ended and what it printed.
   private record Outcome(SandboxEnd end, String output) {}
 
-  /// Why not even an empty program can start, if that is so.
+  /// Returns the reason why even an empty program can't start, or empty if it can.
   Optional<String> startProblem() {
     return run(LOOK, "true", "").end() instanceof SandboxEnd.Refused(String why)
         ? Optional.of(why)
@@ -100,7 +101,7 @@ final class SelfTest {
     return SandboxReport.stoppedAt(List.of(bubblewrap("it is installed")), refused(why));
   }
 
-  /// @param lacking what keeps this machine from using namespaces
+  /// @param lacking the missing properties that keep this machine from using namespaces
   SandboxReport run(List<Property> lacking) {
     long startMillis = startMillis();
     try (RunningProgram burning = start.start(request(PROCESSOR, BURN))) {
@@ -199,7 +200,7 @@ final class SelfTest {
     return Property.held(IsolationProperty.BUBBLEWRAP.title(), detail);
   }
 
-  /// The time from the order to the end of a program that does nothing, after a first run has
+  /// Measures the time to start and finish a program that does nothing, after a first run has
   /// loaded everything that it needs.
   private long startMillis() {
     long begin = resources.clock().nanoTime();
@@ -300,7 +301,8 @@ final class SelfTest {
     }
   }
 
-  /// `look.sh` writes to paths that only a namespace makes its own.
+  /// Returns the command that runs the probe script. `look.sh` writes to paths that are private
+  /// only inside a namespace, so `look-restricted.sh` is used without namespaces.
   private List<String> lookCommand() {
     String functions = StartScript.resource("probe.sh");
     if (!(start instanceof SandboxedStart bubblewrap)) {
@@ -431,7 +433,7 @@ final class SelfTest {
       try (OutputStream stdin = running.stdin()) {
         stdin.write(input.getBytes(StandardCharsets.UTF_8));
       } catch (IOException e) {
-        // the program did not read its input; its end says why
+        // The program didn't read its input, and its exit status will report why.
       }
       byte[] output = running.stdout().readNBytes(OUTPUT_BYTES);
       return new Outcome(running.await(), new String(output, StandardCharsets.UTF_8));

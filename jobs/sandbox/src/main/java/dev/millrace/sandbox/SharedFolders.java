@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 public final class SharedFolders {
   public static final SharedFolders NONE = new SharedFolders(List.of(), List.of());
 
-  /// The sandbox has its own of these, or they lead to the processes and services of the machine.
+  /// Folders that can't be shared, because the sandbox has its own or because they lead to the
+  /// machine's processes and services.
   private static final List<Path> NEVER_WITHIN =
       Stream.of("/proc", "/sys", "/dev", "/run", "/program", "/input", "/with", "/out", "/tmp/out")
           .map(Path::of)
@@ -20,7 +21,8 @@ public final class SharedFolders {
 
   private static final Path ACCOUNTS = Path.of("/etc/passwd");
 
-  /// Where people install tools, besides the folders on the node's `PATH`.
+  /// Folders below the user's home where people commonly install tools, in addition to those on the
+  /// node's `PATH`.
   private static final List<String> BELOW_HOME =
       List.of(
           "bin", ".local/bin", ".cargo/bin", "miniconda3/bin", "miniforge3/bin", "anaconda3/bin");
@@ -38,9 +40,9 @@ public final class SharedFolders {
     return folders;
   }
 
-  /// Why one of the folders can't be shown; absent when all can.
+  /// Returns the reason why one of the folders can't be shared, or empty if all can.
   ///
-  /// @param root whether programs run as another user than this process
+  /// @param root whether this process is root, so that programs run as a different user
   Optional<String> problem(boolean root) {
     return folders.stream()
         .flatMap(
@@ -89,7 +91,7 @@ public final class SharedFolders {
     return one.startsWith(other) || other.startsWith(one);
   }
 
-  /// Where this machine has a tool that programs can't see.
+  /// Returns the path of a tool that is installed on this machine but hidden from programs.
   ///
   /// @param tool a name, or an absolute path
   Optional<Path> hidden(String tool) {

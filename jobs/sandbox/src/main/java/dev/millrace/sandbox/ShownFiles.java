@@ -22,14 +22,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Makes files of this machine available to programs, at paths that the programs' user can open.
-/// For an ordinary user these are the files themselves. Programs of root run as a user without
-/// rights, who cannot enter root's folders. So a file that this user cannot open is copied once,
-/// into a folder that only the user's group may enter.
+/// Makes host files available to programs, at paths that the programs' user can open. If the node
+/// runs as an ordinary user, these are the files themselves. If it runs as root, programs run as an
+/// unprivileged user who can't enter root's folders. A file that this user can't open is then
+/// copied once, into a folder that only the user's group may enter.
 ///
 /// A copy is named after the file's identity, size and times, so a file that has changed is copied
-/// again. When there are too many copies that no attempt uses, some are removed. All copies are
-/// removed at the end. Thread-safe.
+/// again. When there are too many unused copies, some are removed. All copies are removed on close.
+/// Thread-safe.
 final class ShownFiles {
   /// The number of unused copies that are kept.
   static final int MAX_IDLE = 32;
@@ -47,7 +47,8 @@ final class ShownFiles {
   @GuardedBy("this")
   private long uses;
 
-  /// A copy of `host`. `users` attempts use it now, and `use` is the number of its last use.
+  /// A copy of `host`. `users` is the number of attempts using it, and `use` is the sequence number
+  /// of its latest use.
   private record Copy(Path host, int users, long use) {}
 
   private ShownFiles(Path folder, boolean copies) {
@@ -92,7 +93,7 @@ final class ShownFiles {
     return folder;
   }
 
-  /// A folder beside this one, with the same rights. It is made when it is missing.
+  /// Returns a sibling of this folder with the same permissions, creating it if necessary.
   Path sibling(String suffix) throws IOException {
     Path sibling = Files.createDirectories(Path.of(folder + suffix), mode("rwx------"));
     open(sibling, "rwx--x---");
@@ -145,8 +146,8 @@ final class ShownFiles {
     }
   }
 
-  /// The attributes of a file that can be shown. Links are refused, because a link would show its
-  /// target with the rights of this process.
+  /// Checks that a file can be exposed, and returns its attributes. Links are rejected, because a
+  /// link would expose its target with this process's permissions.
   ///
   /// @throws MillraceException NO_SUCH_FILE, ACCESS_DENIED, INVALID_ARGUMENT, IO_ERROR
   static Map<String, Object> check(Path host, boolean isFolder) {

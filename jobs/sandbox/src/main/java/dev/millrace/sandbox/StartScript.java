@@ -17,13 +17,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The shell script with which an attempt starts, before the shell is replaced by the program. It
-/// joins the control groups, so the limits apply from the program's first instruction on.
+/// Builds the shell script that starts an attempt, before the shell is replaced by the program. The
+/// script joins the cgroups, so the limits apply from the program's first instruction.
 ///
-/// In a sandbox it then waits for a line on its standard input. Meanwhile a file with its orders is
-/// written, and the script continues with them: the kernel's limits for each single process (a
-/// tighter limit stays in force), the files for bubblewrap at its descriptors, and the command to
-/// execute. If the process that started the shell dies, the line never comes and the shell ends.
+/// For a sandbox, the script then waits for a line on its standard input. Meanwhile an *orders*
+/// file is written, which the script then runs. It sets the kernel's per-process limits (a tighter
+/// existing limit stays in force), opens bubblewrap's files on their descriptors, and executes the
+/// command. If the process that started the shell dies, the line never arrives and the shell exits.
 final class StartScript {
   private static final String JOIN =
       """
@@ -43,10 +43,10 @@ final class StartScript {
       . "$1"
       """;
 
-  /// Continues when the filter applies to the first process inside. bubblewrap starts the program
-  /// first. Only then does it close the files that it needed for the set-up, and apply the filter
-  /// to itself. Until then a program could take control of that process, which has no filter. When
-  /// a test omits the filter or the namespace, there is nothing to wait for.
+  /// A script that waits until the seccomp filter applies to the sandbox's first process.
+  /// bubblewrap starts the program first, and only then closes its setup files and applies the
+  /// filter to itself. Until then, a program could take control of that unfiltered process. If a
+  /// test omits the filter or the namespace, there is nothing to wait for.
   private static final String GATE =
       """
       filtered() {
@@ -69,11 +69,12 @@ final class StartScript {
   /// The unit of `ulimit -f`.
   private static final int BLOCK_BYTES = 512;
 
-  /// With this spare size, a file reaches the limit of its file system first. A program can handle
-  /// that limit, but this one kills it.
+  /// A margin added to `ulimit -f`, so that a file hits its file system's limit first. A program
+  /// can handle that error, whereas exceeding the `ulimit` kills it.
   private static final long FILE_SPARE_BYTES = ByteUnits.MIB;
 
-  /// The normal time limit applies first. This one is for a sandbox that is no longer watched.
+  /// A margin added to `ulimit -t`, so that the normal time limit applies first. The `ulimit` is a
+  /// fallback for a sandbox that is no longer being watched.
   private static final long SPARE_SECONDS = 60;
 
   private static final int FIRST_INPUT = 3;
@@ -94,9 +95,9 @@ final class StartScript {
     return words;
   }
 
-  /// The orders for a waiting shell: execute `command`.
+  /// Returns the orders that make a waiting shell execute `command`.
   ///
-  /// @param inputs up to four files, which it gets as the descriptors from 3 on
+  /// @param inputs up to four files, which the command receives as descriptors 3 and up
   static String orders(
       Files files, SandboxRequest request, List<Path> inputs, List<String> command) {
 
@@ -148,7 +149,7 @@ final class StartScript {
             environment.entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue()));
   }
 
-  /// The command with which `init.sh` makes one run.
+  /// The command that makes `init.sh` perform one run.
   static String run(SandboxRequest request, Optional<CommandWrapper> wrapper) {
     String prologue = export(BwrapOptions.environment(request));
     List<String> command = request.command();
@@ -176,7 +177,7 @@ final class StartScript {
     }
   }
 
-  /// A command that executes `command` inside a sandbox when the sandbox is complete.
+  /// Wraps `command` so that it is executed only once the sandbox is fully set up.
   static List<String> gated(Path shell, List<String> command) {
     List<String> words = new ArrayList<>(List.of(shell.toString(), "-c", GATE, "sandbox"));
     words.addAll(command);

@@ -14,9 +14,9 @@ import java.util.concurrent.RejectedExecutionException;
 
 /// Starts all processes from one thread, which lives at least as long as they do.
 ///
-/// Linux sends a process that asked for it (`bwrap --die-with-parent`) its death signal when the
-/// *thread* that started it ends, not only when its whole process does. A thread of a pool, or the
-/// carrier of a virtual thread, can end at any time.
+/// When a process asks for a parent-death signal (`bwrap --die-with-parent`), Linux sends it as
+/// soon as the *thread* that started the process ends, not only when the whole parent process does.
+/// A pool thread, or the carrier of a virtual thread, can end at any time.
 final class Starter implements AutoCloseable {
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(

@@ -39,7 +39,8 @@ final class SystemFacts implements MachineFacts {
 
   @Override
   public Optional<Path> tool(String name) {
-    // Where the system's bubblewrap is too old, an administrator puts a newer one there.
+    // If the system's bubblewrap is too old, an administrator installs a newer one in
+    // /usr/local/bin.
     Stream<Path> first =
         name.equals("bwrap") ? Stream.of(Path.of("/usr/local/bin")) : Stream.empty();
     return Stream.concat(first, TOOL_FOLDERS.stream())

@@ -24,7 +24,7 @@ final class SystemdScopes implements Scopes {
       List.of(RUNTIME_FOLDER, "DBUS_SESSION_BUS_ADDRESS");
   private static final Path ROOT = Path.of("/");
 
-  /// The time that a manager has to answer, and then again to create the scope.
+  /// How long systemd has to respond to a request.
   private static final long ANSWER_SECONDS = 20;
 
   private static final int MAX_POLLS = 2_000;
@@ -35,7 +35,7 @@ final class SystemdScopes implements Scopes {
   private final String name;
   private final Deque<Process> holders = new ArrayDeque<>();
 
-  /// @param name the beginning of the scopes' names
+  /// @param name the prefix of the scopes' names
   SystemdScopes(MachineFacts facts, Starter starter, String name) {
     this.facts = facts;
     this.starter = starter;

@@ -10,11 +10,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Sends SIGTERM to the processes of a program, and tells when they have exited.
+/// Sends SIGTERM to the processes of a program, and detects when they have exited.
 ///
 /// A sandbox is torn down as soon as its outermost process exits. If that is a shell without a
 /// handler, SIGTERM would end it at once, and kill a child that is still saving its state. So the
-/// processes that keep the sandbox alive are stopped instead, and are killed with it afterwards.
+/// processes that keep the sandbox alive are suspended instead, and are killed with it afterwards.
 final class Termination {
   /// How long a program may take to exit after SIGTERM.
   static final Duration GRACE = Duration.ofSeconds(5);
@@ -65,8 +65,8 @@ final class Termination {
     return mask.find() && new BigInteger(mask.group(1), 16).testBit(Libc.SIGTERM - 1);
   }
 
-  /// Whether only the stopped processes are left. A listing can miss a process that is just being
-  /// adopted, so there are two.
+  /// Whether only the suspended processes are left. A listing can miss a process that is being
+  /// reparented, so the processes are listed twice.
   boolean isComplete() {
     return Stream.generate(members)
         .limit(2)

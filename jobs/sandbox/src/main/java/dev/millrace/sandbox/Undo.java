@@ -32,7 +32,7 @@ final class Undo implements Runnable {
     try {
       stream.close();
     } catch (IOException _) {
-      // The program does not read what was still to be written.
+      // The program didn't read the data that was still buffered.
     }
   }
 
@@ -51,9 +51,9 @@ final class Undo implements Runnable {
     T run() throws IOException;
   }
 
-  /// Runs `step`. When it fails, undoes everything.
+  /// Runs `step`, and undoes everything if it fails.
   ///
-  /// @throws MillraceException IO_ERROR for an `IOException`, and what `step` throws
+  /// @throws MillraceException IO_ERROR for an `IOException`, and any other error from `step`
   <T> T orUndo(Step<T> step) {
     try {
       return step.run();

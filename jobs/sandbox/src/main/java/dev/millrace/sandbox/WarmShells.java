@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Shells that wait inside new control groups for the next attempts. To let a process join a group,
-/// the kernel waits for all processors. This takes up to ten milliseconds, as long as the rest of a
-/// start. So the shell for the next attempt is started while the current attempt runs. No shell is
-/// started before the first attempt. Thread-safe.
+/// A pool of prestarted shells that wait inside new cgroups for the next attempts. When a process
+/// joins a cgroup, the kernel synchronizes with all CPUs. That takes up to ten milliseconds, as
+/// long as the rest of a start, so the next attempt's shell is started while the current attempt
+/// runs. No shell is started before the first attempt. Thread-safe.
 final class WarmShells implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WarmShells.class);
   private static final Path ROOT = Path.of("/");
@@ -100,7 +100,7 @@ final class WarmShells implements AutoCloseable {
 
   private static void end(Process process) {
     process.destroyForcibly();
-    // The shell is ending. Its group can be removed only after that.
+    // Wait for the shell to exit, because only then can its cgroup be removed.
     Waits.uninterrupted(process::waitFor);
   }
 
@@ -148,7 +148,7 @@ final class WarmShells implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    // No shell may be started after the end.
+    // Wait for the background thread, so that no shell is started after closing.
     Waits.uninterrupted(this::awaitFilled);
     ready.forEach(shell -> shell.undo().run());
     ready.clear();

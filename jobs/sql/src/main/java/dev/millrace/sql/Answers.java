@@ -13,13 +13,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// What the user says about files that leave a doubt. Each answer is `NAME=VALUE`, or
-/// `FILE:NAME=VALUE` for the files whose names match a pattern. The last one counts.
+/// The user's `--answer` options, which settle questions about how to read ambiguous files. Each
+/// has the form `NAME=VALUE`, or `FILE:NAME=VALUE` to apply only to files whose names match a
+/// pattern. If several apply, the last one wins.
 public record Answers(List<String> typed) {
   private static final Pattern FORM =
       Pattern.compile("(?s)(?:(?<file>.+):)?(?<name>[a-z-]+)=(?<value>.+)");
 
-  /// A question, with the pattern of its answers.
+  /// The questions that can be answered, each with the pattern that a valid answer must match.
   public enum Question {
     SEPARATOR("tab|[^\"\\r\\n]", "one character, or tab"),
     DECIMAL("point|comma", "point or comma"),
@@ -48,7 +49,7 @@ public record Answers(List<String> typed) {
     }
   }
 
-  /// Checks the answers.
+  /// Validates the answers.
   ///
   /// @throws MillraceException INVALID_ARGUMENT
   public Answers {
@@ -56,7 +57,7 @@ public record Answers(List<String> typed) {
     typed.forEach(Answers::check);
   }
 
-  /// The answer for the file with this label.
+  /// Returns the answer to a question that applies to the file with this label, if any.
   public Optional<String> to(Question question, String label) {
     return typed.reversed().stream()
         .map(FORM::matcher)

@@ -2,9 +2,9 @@ package dev.millrace.sql;
 
 import java.util.regex.Pattern;
 
-/// A column of a table or of a result.
+/// A column of a table or of a query result.
 ///
-/// @param type as DuckDB names it
+/// @param type the DuckDB type name
 public record Column(String name, String type) {
   private static final Pattern NUMERIC =
       Pattern.compile(

@@ -9,16 +9,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Makes a name such as `"T"` refer to the column that a file spells that way, after its reader has
-/// renamed it to `T_1` because of a column `t`. DuckDB would silently choose `t`.
+/// Rewrites references to columns whose names differ only in case. If a file has both `t` and `T`,
+/// its reader renames the second to `T_1`. A reference to `"T"` must then be redirected to `T_1`,
+/// because DuckDB would silently choose `t`.
 public final class ColumnReferences {
   private ColumnReferences() {}
 
-  /// Returns the statement with the new names.
+  /// Returns the statement with its column references replaced by the new names.
   ///
-  /// @param renamed the new names, by the names in the files
-  /// @param certain whether those names can't belong to another table or to a struct
-  /// @throws MillraceException BAD_INPUT if a name may mean something else
+  /// @param renamed maps each name as written in the files to its new name
+  /// @param certain whether it is known that those names can't belong to another table or to a
+  ///   struct
+  /// @throws MillraceException BAD_INPUT if a name is ambiguous
   public static String resolve(String statement, Map<String, String> renamed, boolean certain) {
     if (renamed.isEmpty()) {
       return statement;

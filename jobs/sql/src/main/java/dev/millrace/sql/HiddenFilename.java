@@ -46,10 +46,10 @@ final class HiddenFilename {
     this.tokens = tokens;
   }
 
-  /// Returns the statement with the same lines.
+  /// Returns the rewritten statement, whose line numbers are unchanged.
   ///
-  /// @param tableTokens the positions of the tokens that name stored tables
-  /// @param names of the tables that have got the column
+  /// @param tableTokens the indexes of the tokens that name stored tables
+  /// @param names the tables to which a `filename` column was added
   static String rewrite(String statement, Set<Integer> tableTokens, Set<String> names) {
     if (names.isEmpty()) {
       return statement;
@@ -90,7 +90,8 @@ final class HiddenFilename {
     finish(blocks.pop());
   }
 
-  /// Brackets around a join, and those of `columns(*)`, belong to the SELECT around them.
+  /// Closes a bracketed block. Unless it is a subquery, its stars and aliases belong to the
+  /// enclosing SELECT, as with a bracketed join or `columns(*)`.
   private void close(Block inner, Block outer) {
     if (inner.selects || inner.from >= 0) {
       finish(inner);
@@ -105,7 +106,7 @@ final class HiddenFilename {
     return switch (keyword(at - 1)) {
       case "select", "distinct", "all", ",", "." -> !keyword(at + 1).equals("columns");
       case "(" -> keyword(at - 2).equals("columns");
-      // After DISTINCT ON (…), unless it multiplies.
+      // A star can follow DISTINCT ON (…), but after other brackets it is a multiplication.
       case ")" -> at + 1 == tokens.size() || keyword(at + 1).matches("from|,|exclude|rename|\\)");
       default -> false;
     };

@@ -6,7 +6,8 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Tells the paths of local files in a query from the names of the query's own tables. Immutable.
+/// Distinguishes local file paths in a query from the names of tables that the query itself
+/// defines. Immutable.
 final class LocalPaths {
   private static final Pattern PATH = Pattern.compile("(?s)(?!\\w+://).*[./*].*");
 

@@ -9,11 +9,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A value for `?`, `$1` or `$name` in a query. It reaches the engine apart from the query's text.
+/// The value of a `?`, `$1` or `$name` placeholder in a query. It is passed to the engine
+/// separately from the query text.
 ///
-/// @param name its position from 1, or a word. It is kept in lower case
-/// @param type a type of DuckDB, or a list of one. It is kept in upper case
-/// @param value the text that is cast to the type, which for a list is JSON; absent for NULL
+/// @param name a one-based position or a name, normalized to lower case
+/// @param type a DuckDB type or a list of such a type, normalized to upper case
+/// @param value the text that is cast to the type (JSON for a list); empty for NULL
 public record Parameter(String name, String type, Optional<String> value) {
   private static final Pattern NAME = Pattern.compile("[1-9]\\d{0,3}|[a-z_][a-z0-9_]{0,63}");
   private static final Pattern TYPE =
@@ -22,7 +23,7 @@ public record Parameter(String name, String type, Optional<String> value) {
               + "|DATE|TIME|TIMESTAMP|TIMESTAMP_NS|TIMESTAMPTZ|INTERVAL|UUID|BLOB)(?:\\[])?");
   private static final Pattern WORD = Pattern.compile("(?s)([^:]*):([^=]*)(?:=(.*))?");
 
-  /// Checks all but whether the value fits the type.
+  /// Validates everything except whether the value can be cast to the type.
   ///
   /// @throws MillraceException INVALID_ARGUMENT
   public Parameter {
@@ -41,7 +42,7 @@ public record Parameter(String name, String type, Optional<String> value) {
     }
   }
 
-  /// Reads a [#word].
+  /// Parses the format that [#word] produces.
   public static Parameter parse(String word) {
     Matcher parts = WORD.matcher(word);
     if (!parts.matches()) {
@@ -55,7 +56,7 @@ public record Parameter(String name, String type, Optional<String> value) {
     return name + ":" + type + value.map(text -> "=" + text).orElse("");
   }
 
-  /// The variable of the engine that holds it.
+  /// The name of the DuckDB variable that holds this parameter's value.
   public String variable() {
     return "$" + name;
   }

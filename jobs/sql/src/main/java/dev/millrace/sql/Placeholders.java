@@ -12,7 +12,8 @@ import java.util.Set;
 final class Placeholders {
   private Placeholders() {}
 
-  /// The text with a variable for each `?`, `$1` and `$name`. No value becomes a part of it.
+  /// Returns the query with each `?`, `$1` and `$name` replaced by a variable lookup. No parameter
+  /// value is ever inserted into the text.
   ///
   /// @throws MillraceException INVALID_ARGUMENT unless placeholders and parameters match
   static String replace(String sql, List<Parameter> parameters) {

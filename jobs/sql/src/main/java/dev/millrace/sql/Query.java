@@ -16,22 +16,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A query with everything else that decides its result.
+/// A SQL query together with all the options that affect its result.
 ///
-/// @param flags names of flags of the instruction
+/// @param flags the names of the `sql` instruction's flags that are set
 public record Query(
     String sql,
     ResultFormat format,
     Answers answers,
     List<String> flags,
     List<Parameter> parameters) {
-  /// The flag that holds a query to the cores of its job's limits.
+  /// The flag that restricts a query to the number of cores in its job's limits.
   public static final String FIXED_CORES = "fixed-cores";
 
-  /// The flag that keeps a spreadsheet from taking a text for a formula.
+  /// The flag that protects text values from being interpreted as formulas by a spreadsheet
+  /// program.
   public static final String SPREADSHEET = "spreadsheet";
 
-  /// The limits of a command, with scratch on a disk for sorts, joins and large results.
+  /// The default limits of a query. They are those of a shell command, with scratch space on disk
+  /// for sorts, joins and large results.
   public static final TaskLimits USUAL_LIMITS =
       new TaskLimits(
           TaskLimits.USUAL.memoryBytes(),
@@ -41,14 +43,15 @@ public record Query(
           TaskLimits.USUAL.outputBytes(),
           TaskLimits.USUAL.timeMillis());
 
-  /// Reads its text.
+  /// Substitutes the placeholders and analyses the query text.
   ///
   /// @throws MillraceException INVALID_ARGUMENT
   public QueryText text() {
     return new QueryText(parameters.isEmpty() ? sql : Placeholders.replace(sql, parameters));
   }
 
-  /// The query of a job that [#request] has made.
+  /// Recovers the query from the program of a job that [#request] created. Returns empty for any
+  /// other program.
   public static Optional<Query> of(Program program) {
     if (!(program instanceof Program.Instruction named) || !named.name().equals(Program.SQL)) {
       return Optional.empty();
@@ -87,7 +90,8 @@ public record Query(
     return new Program.Instruction(Program.SQL, words);
   }
 
-  /// The job, whose inputs are the stored files that the query names.
+  /// Builds the job request for this query. Its inputs are the stored files that the query refers
+  /// to.
   ///
   /// @throws MillraceException INVALID_ARGUMENT
   public JobRequest request(
@@ -95,9 +99,10 @@ public record Query(
     return request(Map.of(), output, options, reuse);
   }
 
-  /// The job of a query that also reads local files.
+  /// Builds the job request for a query that also reads local files.
   ///
-  /// @param uploads the stored copies of those files, by their paths as the query writes them
+  /// @param uploads the stored copies of the local files, keyed by their paths as written in the
+  ///   query
   /// @throws MillraceException INVALID_ARGUMENT
   public JobRequest request(
       Map<String, ObjectRef> uploads,

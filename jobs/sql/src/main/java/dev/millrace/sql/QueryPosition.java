@@ -7,17 +7,16 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A place in the text of a query.
-///
-/// @param line from 1, like `column`
+/// A position in the text of a query. Lines and columns are numbered from 1.
 public record QueryPosition(int line, int column) {
   private static final Pattern IN_MESSAGE =
       Pattern.compile("sql: line ([1-9]\\d{0,5}), column ([1-9]\\d{0,5}): ");
 
-  /// Finds in the user's text what the engine has marked in its own statement, which has more text
-  /// around it. Absent unless one token has more in common with the excerpt than all others.
+  /// Locates an error in the user's query. The engine reports errors with an excerpt of the
+  /// statement that it ran, which wraps the user's text in more SQL. Returns empty unless exactly
+  /// one token matches the excerpt best.
   ///
-  /// @param at where the marked characters begin in the excerpt
+  /// @param at the offset in the excerpt at which the engine's error marker begins
   public static Optional<QueryPosition> find(String sql, String excerpt, int at, int length) {
     int best = -1;
     int bestScore = 0;
@@ -52,7 +51,8 @@ public record QueryPosition(int line, int column) {
     return Map.of("line", Integer.toString(line), "column", Integer.toString(column));
   }
 
-  /// The position of the mistake in a failed query. Earlier releases gave it only in the message.
+  /// Returns the position of the error in a failed query. Earlier releases reported the position
+  /// only in the message text, so that is parsed as a fallback.
   public static Optional<QueryPosition> of(ErrorMessage failure) {
     if (failure.info().map(ErrorInfo::reason).orElse("").isEmpty()) {
       return namedIn(failure.text());

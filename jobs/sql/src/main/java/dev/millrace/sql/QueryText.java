@@ -15,13 +15,13 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// What the text of a query says without an engine: its statements, its files, and whether its
-/// result can be reused. Immutable.
+/// Analyses the text of a query without running the engine. It finds the query's statements, the
+/// files that it refers to, and whether its result can be reused. Immutable.
 ///
-/// No right depends on this class. A file that it misses is not an input of the job, so the engine
-/// can't see it.
+/// Permission checks do not rely on this analysis. A file that it misses does not become an input
+/// of the job, so the engine can't access it.
 public final class QueryText {
-  /// The most characters of a query.
+  /// The maximum length of a query, in characters.
   public static final int MAX_CHARS = 1 << 18;
 
   private static final Set<String> QUERIES =
@@ -37,7 +37,8 @@ public final class QueryText {
   private static final Set<String> CSV_READERS = words("read_csv read_csv_auto");
   private static final Set<String> PARQUET_READERS = words("read_parquet parquet_scan");
 
-  /// Functions of chance, the clock or the machine, and those that run a text as a query.
+  /// Functions whose result depends on randomness, the clock or the machine, and functions that run
+  /// a string as a query.
   private static final Pattern VOLATILE_CALL =
       Pattern.compile(
           "random|setseed|uuid(?:v\\d)?|gen_random_uuid|now|today|age|ago|transaction_timestamp|txid_current|nextval|currval|reservoir_quantile"
@@ -47,12 +48,12 @@ public final class QueryText {
       Pattern.compile(
           "current_(?:date|time|timestamp)|localtime(?:stamp)?|tablesample|(?:duckdb|pragma)_\\w+|pg_settings");
 
-  /// What is inside one pair of brackets.
+  /// The scanner's state within one pair of brackets.
   private static final class Scope {
     final String function;
     boolean listsTables;
 
-    /// Whether this is a call's first argument, or a list that is one.
+    /// Whether the scanner is in a call's first argument, or in a list that is the first argument.
     boolean firstArgument = true;
 
     boolean list;
@@ -84,7 +85,7 @@ public final class QueryText {
   private boolean readsRawCsv;
   private boolean explains;
 
-  /// Reads a query.
+  /// Analyses a query.
   ///
   /// @throws MillraceException INVALID_ARGUMENT, INVALID_BUCKET_NAME
   public QueryText(String sql) {
@@ -112,34 +113,36 @@ public final class QueryText {
     }
   }
 
-  /// The last one gives the result, and those before it prepare tables or macros.
+  /// Returns the statements. The last one produces the result, and earlier ones prepare tables or
+  /// macros.
   public List<String> statements() {
     return List.copyOf(statements);
   }
 
-  /// The statements, in which `*` leaves out the column `filename` of these tables.
+  /// Returns the statements, rewritten so that `*` excludes the `filename` column of the given
+  /// tables.
   public List<String> statementsHidingFilename(Set<String> names) {
     return IntStream.range(0, statements.size())
         .mapToObj(i -> HiddenFilename.rewrite(statements.get(i), tableTokens.get(i), names))
         .toList();
   }
 
-  /// Whether the last statement asks for a plan.
+  /// Whether the last statement is an EXPLAIN.
   public boolean explains() {
     return explains;
   }
 
-  /// The names that stand in the place of a table.
+  /// The file names that are used in place of a table, as in `FROM 'mr://lab/a.csv'`.
   public List<StoredName> tables() {
     return List.copyOf(tables);
   }
 
-  /// The names that are arguments of DuckDB's own readers.
+  /// The file names that are passed to DuckDB's own reader functions.
   public List<StoredName> rawFiles() {
     return List.copyOf(rawFiles);
   }
 
-  /// The names among [#rawFiles] whose rows DuckDB's Parquet reader returns.
+  /// The subset of [#rawFiles] whose rows are read by DuckDB's Parquet reader.
   public List<StoredName> rawParquet() {
     return List.copyOf(rawParquet);
   }
@@ -173,7 +176,7 @@ public final class QueryText {
     return mentionsFilename;
   }
 
-  /// Whether the query calls DuckDB's reader of CSV with options.
+  /// Whether the query calls DuckDB's CSV reader with options.
   public boolean readsRawCsv() {
     return readsRawCsv;
   }
@@ -223,8 +226,8 @@ public final class QueryText {
     return text.append(sql, copied, tokens.getLast().end()).toString();
   }
 
-  /// Collects the names in a statement. Returns the statement, in which the local paths given to
-  /// DuckDB's readers are replaced by the paths of the uploaded copies.
+  /// Collects the file names in a statement. Returns the statement with the local paths that it
+  /// passes to DuckDB's readers replaced by the paths of the uploaded copies.
   private String scan(String sql) {
     Map<Token, String> copies = new LinkedHashMap<>();
     List<Token> tokens = Token.split(sql);

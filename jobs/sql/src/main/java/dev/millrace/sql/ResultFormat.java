@@ -13,7 +13,7 @@ public enum ResultFormat {
   /// One object on each line.
   JSONL,
   PARQUET,
-  /// The first rows with their types, to be shown: see [ResultTable].
+  /// The first rows and their column types, for display. See [ResultTable].
   TABLE;
 
   public String word() {
@@ -24,7 +24,7 @@ public enum ResultFormat {
     return Stream.of(values()).filter(format -> format.word().equals(word)).findFirst();
   }
 
-  /// The format that the ending of a file's name asks for.
+  /// Returns the format that a file name's extension implies.
   public static Optional<ResultFormat> ofFile(String name) {
     String ending = name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
     return of(ending.equals("ndjson") ? "jsonl" : ending).filter(format -> format != TABLE);

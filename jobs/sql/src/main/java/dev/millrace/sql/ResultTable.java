@@ -5,11 +5,12 @@ import de.siegmar.fastcsv.reader.CsvRecord;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// A result in [ResultFormat#TABLE]. That is CSV with a row of names, a row of types, and up to
-/// [#mostRows] rows. One further row shows that the query has more.
+/// A parsed result in the [ResultFormat#TABLE] format. That format is CSV with a row of column
+/// names, a row of types, and up to [#mostRows] data rows. One extra row indicates that the query
+/// has more.
 ///
-/// @param rows NULL is an empty cell
-/// @param whole whether these are all rows
+/// @param rows the data rows, with NULL as an empty cell
+/// @param whole whether `rows` is the complete result
 public record ResultTable(List<Column> columns, List<List<String>> rows, boolean whole) {
   /// Longer cells are shortened.
   public static final int CELL_CHARS = 500;

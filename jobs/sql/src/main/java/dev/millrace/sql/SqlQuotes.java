@@ -4,14 +4,16 @@ import static java.util.stream.Collectors.joining;
 
 import java.util.stream.Stream;
 
-/// Puts any text into a statement.
+/// Quotes strings, identifiers and file lists so that they can be embedded safely in a SQL
+/// statement.
 public final class SqlQuotes {
-  /// Begins the text of an error that Millrace's own SQL raises to ask how to read a file.
+  /// The prefix of an error that Millrace's generated SQL raises to ask the user how to read a
+  /// file.
   public static final String QUESTION = "millrace asks: ";
 
   private SqlQuotes() {}
 
-  /// An expression that stops the query with a question.
+  /// Returns a SQL expression that stops the query with a question for the user.
   public static String ask(String question) {
     return "error(" + string(QUESTION + question) + ")";
   }
@@ -24,7 +26,7 @@ public final class SqlQuotes {
     return '"' + name.replace("\"", "\"\"") + '"';
   }
 
-  /// A list of files, in whose names DuckDB finds no wildcards.
+  /// Returns a SQL list of file paths, escaped so that DuckDB does not expand wildcards in them.
   public static String files(Stream<String> paths) {
     return paths
         .map(path -> string(path.replaceAll("[*?\\[]", "[$0]")))

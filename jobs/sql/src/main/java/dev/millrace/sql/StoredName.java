@@ -8,20 +8,22 @@ import dev.millrace.model.KeySelection;
 import dev.millrace.model.TemporaryNames;
 import java.util.List;
 
-/// A name in a query: a file, a folder or a pattern. A name without [#SCHEME] is a path on the
-/// client, which uploads those files. The server only compares it with the labels of the inputs.
+/// A file name, folder or pattern that a query refers to. A name without [#SCHEME] is a path on the
+/// client, which uploads the matching files. The server only compares such a name with the labels
+/// of the job's inputs.
 ///
-/// @param text as it is written
+/// @param text the name as written in the query
 public record StoredName(String text, BucketName bucket, KeySelection keys) {
   public static final String SCHEME = "mr://";
 
   /// Stands for all inputs of the job, which a rule or `millrace run` chooses.
   public static final String INPUTS = InputQuery.INPUTS;
 
-  /// Begins the [#path] of an input whose label is not a stored name. No bucket has this name.
+  /// The prefix of the [#path] of an input whose label is not an `mr://` name. No bucket can have
+  /// this name.
   public static final String RELATIVE = SCHEME + "_/";
 
-  /// Where the engine finds the input with this label.
+  /// Returns the path under which the engine finds the input with this label.
   public static String path(String label) {
     return label.startsWith(SCHEME)
         ? label
@@ -67,23 +69,24 @@ public record StoredName(String text, BucketName bucket, KeySelection keys) {
             KeyFilter.of(List.of(), List.of())));
   }
 
-  /// What the labels of its files have before their keys.
+  /// The prefix that precedes the key in the label of each matching file.
   public String labelHead() {
     return local() ? "" : SCHEME + bucket + "/";
   }
 
-  /// Whether an input that it selects has a temporary name below the folder that it names.
+  /// Whether this folder or pattern matches the input through a temporary file name beneath it.
   public boolean findsTemporary(String label) {
     return !keys.single()
         && TemporaryNames.occurIn(keys.path(label.substring(labelHead().length())));
   }
 
-  /// Whether the name finds an input by a wildcard or a folder, without asking for it as a result.
+  /// Whether this is a folder or pattern that matches the input without explicitly naming it as an
+  /// analysis result.
   public boolean findsUnnamed(String label) {
     return !keys.single() && !AnalysisResults.isNamed(keys.path(keys.name()), label);
   }
 
-  /// Whether the name means the input with this label.
+  /// Whether this name matches the input with the given label.
   public boolean selects(String label) {
     if (local()) {
       // '**/*.csv' must not match '../a.csv' or 'mr://lab/a.csv' from elsewhere in the query.

@@ -34,7 +34,8 @@ record Token(Kind kind, String value, int start, int end) {
     return kind == Kind.WORD || kind == Kind.SYMBOL ? value : "";
   }
 
-  /// The name of the function or column that it may be, in lower case.
+  /// The token's text in lower case, as a possible function or column name. It is empty for a
+  /// string literal.
   String name() {
     return kind == Kind.STRING ? "" : value.toLowerCase(Locale.ROOT);
   }

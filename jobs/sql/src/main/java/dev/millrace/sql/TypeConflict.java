@@ -2,8 +2,9 @@ package dev.millrace.sql;
 
 import java.util.stream.Stream;
 
-/// The ways in which the values of a column have no common type that holds them all. Each is a
-/// question, which [Answers.Question#TYPES] answers in every format.
+/// The reasons why a column's values may have no common type that can hold them all without loss.
+/// Each conflict stops the query with a question, which the user settles with
+/// [Answers.Question#TYPES] for any file format.
 public enum TypeConflict {
   ZONES(
       "some of its times have a zone, and others have none",
@@ -17,13 +18,13 @@ public enum TypeConflict {
       "read it as UTF-8 where that is valid"),
   QUOTED("some files have its numbers as text", "read them as numbers");
 
-  /// The answers.
+  /// How the user chose to resolve type conflicts.
   public enum Choice {
     ASK,
     TEXT,
     CONVERT;
 
-    /// The answer for a table, which may name any of its files.
+    /// Returns the choice for a table. An answer for any of its files applies to the whole table.
     public static Choice of(Answers answers, Stream<String> labels) {
       return labels
           .flatMap(label -> answers.to(Answers.Question.TYPES, label).stream())
@@ -46,7 +47,7 @@ public enum TypeConflict {
         .formatted(file, column, why, conversion);
   }
 
-  /// The note for a column whose types only text can hold together.
+  /// Returns the note for a column that is read as text because its type differs between files.
   public static String textNote(String table, String column) {
     return "%s: column %s is text, because its type differs between the files"
         .formatted(table, column);

@@ -17,16 +17,17 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 
-/// The attempts of a worker: those under way, and those whose results it keeps. Thread-safe.
+/// Tracks a worker's attempts: those in progress, and finished ones whose results it still keeps.
+/// Thread-safe.
 final class Attempts {
-  /// The memory for kept results. Beyond it the oldest are forgotten. That only means that a new
-  /// balancer would order their tasks again.
+  /// The memory limit for kept results. Beyond it the oldest are dropped, which only means that a
+  /// new balancer would rerun their tasks.
   static final long KEPT_BYTES = 16 * ByteUnits.MIB;
 
   @GuardedBy("this")
   private final Map<AttemptId, LocalAttempt> inFlight = new HashMap<>();
 
-  /// Attempts under way whose results no one wants.
+  /// Attempts in progress whose results are no longer wanted.
   @GuardedBy("this")
   private final Set<AttemptId> unwanted = new HashSet<>();
 
@@ -36,7 +37,7 @@ final class Attempts {
   @GuardedBy("this")
   private long keptBytes;
 
-  /// Returns false when it is under way already.
+  /// Registers an attempt. Returns false if it is already in progress.
   synchronized boolean begin(LocalAttempt attempt) {
     return inFlight.putIfAbsent(attempt.order().attempt(), attempt) == null;
   }
@@ -73,7 +74,8 @@ final class Attempts {
     return Optional.ofNullable(held);
   }
 
-  /// Releases an attempt. If it is under way, it stops and will have no result.
+  /// Releases an attempt's result. If the attempt is still running, it is cancelled and will have
+  /// no result.
   synchronized Optional<HeldAttempt> abandon(AttemptId id) {
     if (inFlight.containsKey(id)) {
       unwanted.add(id);

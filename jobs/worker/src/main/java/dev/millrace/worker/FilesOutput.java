@@ -32,19 +32,19 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/// The files that a task writes when the answer consists of files. Each file is a version with its
-/// own chunks, manifest and MD5, so `catalog rebuild` can restore it separately.
+/// The output of a task whose job produces files. Each file is a version with its own chunks,
+/// manifest and MD5, so `catalog rebuild` can restore it separately.
 ///
-/// To finish a file, the task must wait for disks. So that many small files don't wait one after
-/// the other, several files finish at the same time while the next one is written.
+/// Finishing a file requires waiting for disks. To avoid waiting for many small files in sequence,
+/// several files are finished concurrently while the next one is written.
 final class FilesOutput extends TaskOutput {
-  /// Files whose last bytes may be on the way to the disks, beside the one that is written.
+  /// How many files may be waiting to become durable, in addition to the one being written.
   private static final int MAX_ENDING = 16;
 
   private static final Executor ENDS =
       end -> Thread.ofVirtual().name("millrace-file-end").start(end);
 
-  /// A file that is being written, or ends.
+  /// A file that is being written or finished.
   private record Begun(String name, VersionId version, ContentWriter writer) {}
 
   private record Ending(Begun file, CompletableFuture<Written> written) {}

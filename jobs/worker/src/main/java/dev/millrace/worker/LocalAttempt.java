@@ -41,23 +41,24 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One attempt of one task. A command first waits for its memory and cores. Then it waits at the
-/// gate for a slot, computes in it, and gives it up when it is the turn of another attempt. After
-/// computing, it waits for disks without a slot. Short runs of `--each` form [TaskPacks].
+/// One attempt of one task on this worker. A command first waits for its memory and cores. The
+/// attempt then waits at the gate for a slot, computes, and yields the slot whenever it is another
+/// attempt's turn. After computing, it waits for its output to become durable without holding a
+/// slot. Short `--each` tasks are grouped by [TaskPacks].
 ///
-/// It is cancelled by a flag that reading, writing and [TaskContext#check] look at. The thread is
-/// not interrupted. When it does not return from a plug-in, the attempt ends without it.
+/// Cancellation sets a flag that reads, writes and [TaskContext#check] test. The thread is not
+/// interrupted. If the thread never returns from a plug-in, the attempt ends without it.
 final class LocalAttempt implements Runnable {
   /// The largest state of a result. It is stored in a row of the catalog.
   static final long STATE_BYTES = TaskResult.STATE_BYTES;
 
   private static final Logger LOG = LoggerFactory.getLogger(LocalAttempt.class);
 
-  /// The parts that all attempts of a worker share.
+  /// The components that all attempts of a worker share.
   ///
-  /// @param node named in results
-  /// @param ending permits for tasks that wait for disks after they were computed
-  /// @param endingSmall further permits for runs of `--each` that wrote one small file
+  /// @param node the node id to put in results
+  /// @param ending permits for tasks that have finished computing and are waiting for disks
+  /// @param endingSmall additional permits for `--each` tasks that wrote one small file
   record Parts(
       TaskData.Source data,
       NodeId node,
@@ -89,7 +90,7 @@ final class LocalAttempt implements Runnable {
   private volatile boolean waitsForRoom;
   private volatile long bytesRead;
 
-  /// @param reports hears of the attempt, with its order
+  /// @param reports receives each report about the attempt, along with its order
   LocalAttempt(
       TaskOrder order, WorkerJob job, BiConsumer<TaskOrder, TaskReport> reports, Parts parts) {
     this.order = order;
@@ -101,7 +102,6 @@ final class LocalAttempt implements Runnable {
     this.meter = new TaskMeter(pipeline, parts.clock());
   }
 
-  /// Asks it to stop.
   void cancel() {
     cancelled = true;
     pipeline.abandon();
@@ -150,7 +150,7 @@ final class LocalAttempt implements Runnable {
     return parts.clock().nanoTime();
   }
 
-  /// Does something that waits for long, without a slot.
+  /// Runs a long blocking action without holding a slot.
   void outside(Runnable action) {
     pipeline.outside(action);
   }
@@ -168,7 +168,7 @@ final class LocalAttempt implements Runnable {
         ErrorCode.CANCELLED, "task " + order.task() + ": it was cancelled: submit the job again");
   }
 
-  /// What a task has computed. Its output may still be on its way to the disks.
+  /// The outcome of a task's computation. Its output may not be durable yet.
   private record Computed(
       TaskOutput output, Map<String, Long> counters, Bytes state, long elapsedMillis) {}
 
@@ -191,7 +191,7 @@ final class LocalAttempt implements Runnable {
     return job.equals(earlier.job) && demand().equals(earlier.demand());
   }
 
-  /// Returns the next attempt of the pack, if there is one.
+  /// Runs this attempt in a pack, and returns the pack's next attempt if there is one.
   private Optional<LocalAttempt> runIn(TaskPacks.Pack pack) {
     Computed computed = attempt(() -> computeWithReservation(pack)).orElse(null);
     if (computed == null) {
@@ -287,7 +287,7 @@ final class LocalAttempt implements Runnable {
             order.attempt(), why.code(), message, log.text(), meter.usage(), why.info().details()));
   }
 
-  /// A log that can't be stored is lost, and the job goes on.
+  /// Stores the task's log. If that fails, the log is lost but the job continues.
   private void keepLog() {
     if (log.written() == 0) {
       return;
@@ -528,7 +528,8 @@ final class LocalAttempt implements Runnable {
       }
     }
 
-    /// The tools stay with the thread, because the plug-in may still use what it keeps there.
+    /// Fails the attempt without waiting for its thread. The thread keeps its tools, because the
+    /// plug-in may still be using them.
     @Override
     public void giveUp(MillraceException why) {
       givenUp = true;

@@ -33,28 +33,28 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// A worker in this process. Each task has a platform thread, because it computes. As many tasks
-/// compute at the same time as there are slots ([SliceGate]). The output of a task becomes durable
-/// while another task already computes in its slot.
+/// A worker that runs tasks in this process. Tasks are CPU-bound, so each has a platform thread.
+/// [SliceGate] lets only as many compute at once as there are slots. While one task's output
+/// becomes durable, the next task is already computing in its slot.
 public final class LocalWorker implements Worker {
-  /// Tasks for each slot that have begun to compute and have not ended it. Each has the memory of
-  /// what it reads and writes.
+  /// How many tasks per slot may have started computing without having finished. Each holds memory
+  /// for its input and output.
   static final int PLACES_PER_SLOT = 3;
 
-  /// Further tasks for each slot that have computed and wait for disks. Each holds memory of its
-  /// output.
+  /// How many additional tasks per slot may be waiting for disks after computing. Each holds memory
+  /// for its output.
   static final int ENDING_PER_SLOT = 1;
 
-  /// Further runs of `--each` for each slot that may wait for disks with one small file each. They
-  /// share syncs, so that a slow disk doesn't limit the job to a few inputs per sync.
+  /// How many additional `--each` tasks per slot may be waiting for disks with one small file each.
+  /// They share syncs, so that a slow disk doesn't limit the job to a few inputs per sync.
   static final int ENDING_SMALL_PER_SLOT = 8;
 
   private final int slots;
   private final LocalPrograms programs;
   private final TaskToolsPool tools;
 
-  /// Jobs are kept between their tasks. The bound is for jobs whose end a failed balancer never
-  /// told.
+  /// Caches jobs between their tasks. The size limit evicts jobs whose end was never announced
+  /// because the balancer failed.
   private final LruMap<JobId, WorkerJob> jobs;
 
   private final LocalAttempt.Parts parts;
@@ -65,7 +65,7 @@ public final class LocalWorker implements Worker {
   private volatile LongSupplier scratchBytes = () -> Long.MAX_VALUE;
   private volatile Optional<WorkerOffer> fixedOffer = Optional.empty();
 
-  /// @param node named in task results
+  /// @param node the node id to put in task results
   /// @param slots usually the number of cores
   public LocalWorker(
       TaskData.Source data,
@@ -96,14 +96,15 @@ public final class LocalWorker implements Worker {
             reservations);
   }
 
-  /// Makes it a worker of a cluster, whose offer says what its machine has. The suppliers are asked
-  /// for each offer.
+  /// Makes this a cluster worker, whose offer describes its machine. The suppliers are called for
+  /// each offer.
   public void advertise(Supplier<Equipment> newEquipment, LongSupplier freeBytes) {
     equipment = newEquipment;
     scratchBytes = freeBytes;
   }
 
-  /// Makes it stand for another machine, which computes the tasks and makes this offer.
+  /// Makes this worker a proxy for another machine, which computes the tasks and makes the given
+  /// offer.
   public void advertise(WorkerOffer offer) {
     fixedOffer = Optional.of(offer);
   }
@@ -187,7 +188,7 @@ public final class LocalWorker implements Worker {
     return TaskReport.Failed.cancelled(order.attempt(), order.task());
   }
 
-  /// Freeing waits for disks or for the network, so the caller doesn't wait for it.
+  /// Frees a result's chunks in the background, because that waits for disks or the network.
   private void free(HeldAttempt held) {
     Content output = new Content.Chunked(held.result().orElseThrow().output());
     later(() -> parts.data().discard(held.job(), output));
@@ -197,7 +198,8 @@ public final class LocalWorker implements Worker {
     try {
       threads.execute(cleanUp);
     } catch (RejectedExecutionException _) {
-      // The worker is closing. Chunks are swept as orphans, and copies go with the sandbox.
+      // The worker is closing. Chunks are swept as orphans, and copied files are deleted with the
+      // sandbox.
     }
   }
 
@@ -244,7 +246,7 @@ public final class LocalWorker implements Worker {
   public void close() {
     threads.shutdown();
     attempts.inFlight().forEach(LocalAttempt::cancel);
-    // Tasks have to end before their files do.
+    // Wait for the tasks first, because they may still be finishing their files.
     threads.awaitEnd();
     parts.endingSmall().acquireUninterruptibly(slots * ENDING_SMALL_PER_SLOT);
     parts.endingSmall().release(slots * ENDING_SMALL_PER_SLOT);

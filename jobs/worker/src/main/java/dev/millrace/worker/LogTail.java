@@ -10,7 +10,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// The last 64 KiB of what was logged. Thread-safe.
+/// A ring buffer that keeps the last 64 KiB of a task's log. Thread-safe.
 final class LogTail {
   static final int BYTES = TaskLog.MAX_BYTES;
 
@@ -68,12 +68,12 @@ final class LogTail {
     return written;
   }
 
-  /// What is kept.
+  /// Returns the retained bytes.
   byte[] bytes() {
     return read(0, BYTES).bytes().toArray();
   }
 
-  /// What is kept from a position on, or the last `maxBytes` of that.
+  /// Returns the retained log from position `from` on, limited to its last `maxBytes`.
   synchronized TaskLog read(long from, int maxBytes) {
     byte[] bytes = new byte[Math.clamp(written - from, 0, Math.clamp(maxBytes, 0, BYTES))];
     long start = written - bytes.length;
@@ -87,7 +87,7 @@ final class LogTail {
         inputs.tailMap(Objects.requireNonNullElse(inputs.floorKey(start), start), true));
   }
 
-  /// What is kept, as text. Bytes that are not UTF-8 are replaced.
+  /// Returns the retained log as text, replacing invalid UTF-8.
   String text() {
     return new String(bytes(), UTF_8);
   }

@@ -10,15 +10,15 @@ import dev.millrace.model.task.TaskOrder;
 import dev.millrace.worker.data.TaskData;
 import org.jspecify.annotations.Nullable;
 
-/// A task's part of an answer that is one object, or of what the next stage reads. Nothing is
-/// written for a part without bytes.
+/// A task's output when it is one piece of a single-object result, or input for the next stage.
+/// Nothing is stored for an empty piece.
 final class PieceOutput extends TaskOutput {
   private final TaskData data;
   private final TaskOrder order;
   private final boolean writes;
   private @Nullable ContentWriter writer;
 
-  /// @param writes whether the program may write at all: one that aggregates does not
+  /// @param writes whether the program may write output, which an aggregating program may not
   PieceOutput(TaskData data, TaskOrder order, boolean writes, LocalAttempt attempt) {
     super(order, attempt);
     this.data = data;

@@ -24,11 +24,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// Gives each ZeroMQ program and each volunteer a worker in this process, which the balancer sees.
-/// So keys, reading, sealing and results are those of any worker.
+/// Creates an in-process proxy worker for each ZeroMQ program and each volunteer, and offers it to
+/// the balancer. Keys, reading, encryption and results are therefore handled as for any other
+/// worker.
 ///
-/// @param own what this node can run itself
-/// @param offering tells the balancer of a worker, until its registration is closed
+/// @param own the programs that this node can run itself
+/// @param offering offers a worker to the balancer until the returned registration is closed
 public record ProxyWorkers(
     LocalPrograms own, TaskData.Source data, Function<Worker, Registration> offering, Clock clock) {
   /// Runs the tasks of a ZeroMQ program, until the registration is closed.
@@ -54,8 +55,8 @@ public record ProxyWorkers(
 
   /// Runs the tasks of a volunteer, until the registration is closed.
   ///
-  /// @param instructions pass their pieces on to it
-  /// @param guard sees every order first
+  /// @param instructions proxies that forward their pieces to the volunteer
+  /// @param guard wraps the data source, so that it sees every order first
   public Registration hostVolunteer(
       NodeId id,
       VolunteerId volunteer,
@@ -63,7 +64,7 @@ public record ProxyWorkers(
       List<Instruction> instructions,
       UnaryOperator<TaskData.Source> guard) {
     LocalPrograms programs = own.with(new Instructions(instructions, List.of()));
-    // Each task has a slot here, because they take turns at the volunteer.
+    // Each task gets its own slot here, because time slicing happens on the volunteer.
     LocalWorker worker =
         new LocalWorker(guard.apply(data), programs, id, size.places, clock, Reservations.NONE);
     worker.advertise(

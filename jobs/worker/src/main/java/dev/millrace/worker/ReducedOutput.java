@@ -6,8 +6,8 @@ import dev.millrace.content.ContentWriter;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.wire.task.ReducedAnswer;
 
-/// The whole answer of a job, as its reduction writes it. It is stored like any file: with its MD5,
-/// and inline when it is small.
+/// The output of a reduction, which is the job's whole result. It is stored like any other file:
+/// with its MD5, and inline if it is small.
 final class ReducedOutput extends TaskOutput {
   private final ContentWriter writer;
   private final LocalAttempt attempt;
@@ -25,7 +25,7 @@ final class ReducedOutput extends TaskOutput {
     sizeBytes += length;
   }
 
-  /// A cancelled reduction stops here, also when it writes nothing.
+  /// Checks for cancellation, so that a cancelled reduction stops even if it writes nothing.
   @Override
   public void flush() {
     attempt.check();

@@ -13,8 +13,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The last stage of a job that aggregates: one task writes the answer from the states of all
-/// pieces.
+/// The last stage of an aggregating job: one task writes the result from the states of all pieces.
 record ReductionStage(Combine.Reduction reduction, ReductionInput job) implements Stage {
   private static final int BUFFER_BYTES = (int) (64 * ByteUnits.KIB);
 

@@ -10,12 +10,13 @@ import java.security.MessageDigest;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The digest by which two computations of a piece are compared. It covers the output, the names
-/// and bounds of its files, the state and the counters. Not thread-safe.
+/// The digest used to compare two computations of the same piece. It covers the output, the names
+/// and boundaries of its files, the state and the counters. Not thread-safe.
 final class ResultDigest {
   private final MessageDigest output = Digests.sha256();
 
-  /// This digest is kept apart, so that no output can pass for a name.
+  /// Names, counters and state are hashed separately, so that output bytes can't be mistaken for
+  /// them.
   private final MessageDigest rest = Digests.sha256();
 
   private long outputBytes;

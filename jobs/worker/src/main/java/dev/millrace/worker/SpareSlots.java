@@ -8,7 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 
-/// Lends the slots that no task wants to tasks that can use more than one. Thread-safe.
+/// Lends idle slots to tasks that can use more than one. Thread-safe.
 final class SpareSlots {
   private final SliceGate gate;
   private final TaskThreads threads;
@@ -38,7 +38,7 @@ final class SpareSlots {
 
   private void assist(Pipeline pipeline, BooleanSupplier step) {
     try {
-      // An abandoned pipeline gets a slot that is free, and waits for no other.
+      // An abandoned pipeline takes a slot if one is free, but never waits for one.
       pipeline.abandon();
       pipeline.enter();
       boolean wanted = pipeline.slot() > 0;

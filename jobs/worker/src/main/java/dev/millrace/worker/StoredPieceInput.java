@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A piece of stored inputs. An input is opened when it is first read, and only the last one is
-/// kept open.
+/// Reads one piece of a job's stored inputs. Each input is opened on first read, and only the most
+/// recent one is kept open.
 final class StoredPieceInput implements PieceInput {
   /// A read that takes longer than this waited for a disk or a network.
   private static final long SLOW_NANOS = 5_000_000;
@@ -37,7 +37,7 @@ final class StoredPieceInput implements PieceInput {
   private long pieceBytes;
   private long read;
 
-  /// The progress that one byte counts as.
+  /// How much each byte read counts towards the piece's progress.
   private double share = 1;
 
   private boolean slow;
@@ -134,7 +134,7 @@ final class StoredPieceInput implements PieceInput {
     return new WholeInput(data, input.stored().orElseGet(() -> data.input(input)));
   }
 
-  /// The job holds its chunks. Each transfer has a reader of its own.
+  /// A whole input file. The job keeps its chunks alive, and each transfer opens its own reader.
   private record WholeInput(TaskData data, Stored stored) implements StoredFile {
     @Override
     public long sizeBytes() {
@@ -164,14 +164,14 @@ final class StoredPieceInput implements PieceInput {
     return n;
   }
 
-  // Inputs of a piece are neighbours.
+  // The inputs of a piece have consecutive numbers.
   private int index(Segment segment) {
     int index = segment.input() - segments.getFirst().input();
     Check.that(index >= 0 && index < segments.size(), "not a segment of this piece: %s", segment);
     return index;
   }
 
-  /// Where the last read was slow, the next one probably is.
+  /// Reads and records whether that was slow. If it was, the next read probably will be too.
   private void readTimed(ContentReader from, long at, byte[] target, int offset, int length) {
     long begin = attempt.nanoTime();
     from.read(at, target, offset, length);

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What the stage before wrote, read from volumes. A reader holds nothing open, so each part that
-/// was read keeps its own.
+/// Reads the previous stage's output from volumes. A reader holds no open resources, so one is
+/// cached for each part that has been read.
 final class StoredStageInput implements StageInput {
   private final List<TaskResult> parts;
   private final TaskOrder order;
@@ -23,8 +23,8 @@ final class StoredStageInput implements StageInput {
   private final Map<Integer, ContentReader> readers = new HashMap<>();
   private long read;
 
-  /// @param parts results of the stage before
-  /// @param order of the task that reads them
+  /// @param parts the results of the previous stage
+  /// @param order the order of the task that reads them
   StoredStageInput(List<TaskResult> parts, TaskOrder order, TaskData data, LocalAttempt attempt) {
     this.parts = parts;
     this.order = order;
@@ -53,7 +53,7 @@ final class StoredStageInput implements StageInput {
     return Math.max(0, n);
   }
 
-  /// All that a job's tasks write is sealed by one key.
+  /// Opens a task's output. All output of a job is encrypted with the same key.
   private ContentReader open(Manifest written) {
     return data.open(
         Stored.plain(

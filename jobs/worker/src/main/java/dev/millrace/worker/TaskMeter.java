@@ -74,7 +74,7 @@ final class TaskMeter {
     due = false;
   }
 
-  /// Runs `work`, and counts what a program uses meanwhile.
+  /// Runs `work`, and meters the external program's resource usage while it runs.
   void accompanied(ExternalWork external, TaskContext.Work work) throws IOException {
     pipeline.accompany(external);
     program = external;

@@ -35,7 +35,7 @@ abstract sealed class TaskOutput extends OutputStream
             : Optional.empty();
   }
 
-  /// @param combine how the program's answers go together
+  /// @param combine how the results of the program's pieces are combined
   static TaskOutput of(TaskData data, TaskOrder order, Combine combine, LocalAttempt attempt) {
     return switch (combine) {
       case Combine.Files _ -> new FilesOutput(data, order, attempt);
@@ -85,23 +85,23 @@ abstract sealed class TaskOutput extends OutputStream
         + (parts.size() > 1 ? " and " + (parts.size() - 1) + " more inputs" : "");
   }
 
-  /// Writes, within the bound of the output.
+  /// Writes bytes that have already been checked against the output limit.
   abstract void take(byte[] source, int offset, int length);
 
-  /// Begins a file. Where the answer is not files, calling it is a bug of the program.
+  /// Starts a new output file. Calling this is a bug in the program unless the job produces files.
   abstract void beginFile(String name);
 
-  /// Whether there is nothing to wait for.
+  /// Whether finishing the output requires no wait for disks.
   abstract boolean wroteNothing();
 
-  /// What was written.
+  /// A task's finished output.
   ///
-  /// @param state what the program returned, or the table of files
+  /// @param state the state that the program returned, or the table of files
   record Part(Manifest manifest, Bytes state) {}
 
-  /// Ends the output; it is durable then.
+  /// Finishes the output and waits until it is durable.
   ///
-  /// @param state what the program returned
+  /// @param state the state that the program returned
   abstract Part finish(Bytes state);
 
   @Override

@@ -5,8 +5,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// The platform threads of a worker's tasks. A thread that does not return from a plug-in is
-/// *lost*, and another one takes its place. Thread-safe.
+/// The thread pool for a worker's tasks. A thread that doesn't return from a plug-in counts as
+/// *lost*, and is replaced. Thread-safe.
 final class TaskThreads {
   private static final long IDLE_SECONDS = 30;
   private static final long LOOK_MILLIS = 50;
@@ -37,13 +37,13 @@ final class TaskThreads {
     pool.execute(work);
   }
 
-  /// One thread is lost.
+  /// Grows the pool to replace a lost thread.
   synchronized void lose() {
     pool.setMaximumPoolSize(pool.getMaximumPoolSize() + 1);
     pool.setCorePoolSize(pool.getMaximumPoolSize());
   }
 
-  /// A lost thread has returned.
+  /// Shrinks the pool again after a lost thread has returned.
   synchronized void regain() {
     pool.setCorePoolSize(pool.getMaximumPoolSize() - 1);
     pool.setMaximumPoolSize(pool.getCorePoolSize());

@@ -7,7 +7,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Things that are costly to make and that tasks use in turn. One task has them at a time.
+/// A buffer and other resources that are expensive to create, and are therefore reused by
+/// successive tasks. Only one task uses them at a time.
 final class TaskTools implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TaskTools.class);
   private static final int BUFFER_BYTES = (int) ByteUnits.MIB;

@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// Tools that no task uses now. The next task gets those used last. Thread-safe.
+/// A pool of idle `TaskTools`, which hands out the most recently used first. Thread-safe.
 final class TaskToolsPool implements AutoCloseable {
   @GuardedBy("this")
   private int most;
@@ -12,7 +12,7 @@ final class TaskToolsPool implements AutoCloseable {
   @GuardedBy("this")
   private final Deque<TaskTools> idle = new ArrayDeque<>();
 
-  /// @param most how many are kept while no task uses them
+  /// @param most the maximum number of idle instances to keep
   TaskToolsPool(int most) {
     this.most = most;
   }
@@ -36,7 +36,7 @@ final class TaskToolsPool implements AutoCloseable {
     return true;
   }
 
-  /// Closes those that no task uses now, and the others when they are given back.
+  /// Closes the idle tools now, and the others when they are returned.
   @Override
   public synchronized void close() {
     idle.forEach(TaskTools::close);

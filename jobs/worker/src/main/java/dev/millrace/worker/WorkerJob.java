@@ -18,8 +18,8 @@ import dev.millrace.worker.executable.ShippedFiles;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A job whose tasks run on this worker, with its call and the current stage. The first task that
-/// needs one of these creates it. Thread-safe.
+/// A worker's cached state for one job: the program's call and the current stage. Each is created
+/// by the first task that needs it. Thread-safe.
 final class WorkerJob {
   private final JobProgram job;
   private final LocalPrograms programs;
@@ -38,9 +38,9 @@ final class WorkerJob {
     this.programs = programs;
   }
 
-  /// A stage that is not the first.
+  /// A stage after the first.
   ///
-  /// @param parts results of the stage before
+  /// @param parts the results of the previous stage
   record Later(int number, Stage stage, List<TaskResult> parts) {
     Later {
       parts = List.copyOf(parts);
@@ -51,8 +51,8 @@ final class WorkerJob {
     return job.equals(other);
   }
 
-  /// @throws MillraceException UNAVAILABLE when this worker has another version of the program, and
-  ///   what [LocalPrograms#call] throws
+  /// @throws MillraceException UNAVAILABLE if this worker has a different version of the program,
+  ///   and any error from [LocalPrograms#call]
   synchronized Call call(TaskData data) {
     Call made = call;
     if (made == null) {
@@ -68,7 +68,7 @@ final class WorkerJob {
     return made;
   }
 
-  /// Brings the shipped files to this machine, for one task.
+  /// Fetches the shipped files to this machine, and holds them for one task.
   ShippedFiles.Hold holdShipped(TaskData data) {
     return programs.holdShipped(job.program(), pinned(data), data);
   }
@@ -80,8 +80,8 @@ final class WorkerJob {
     return pinned;
   }
 
-  /// The stage of a task that is not of the first one. A repeated task reads the results of the
-  /// stage before again, because a lost one may have been replaced.
+  /// Returns the stage of a task after the first stage. A retried task rereads the previous stage's
+  /// results, because a lost result may have been replaced.
   synchronized Later later(TaskOrder order, TaskData data) {
     int number = order.task().stage();
     Later made = later;
@@ -101,7 +101,7 @@ final class WorkerJob {
     return made;
   }
 
-  /// Forgets the results of the stage before, so that they are read again, because a lost one may
+  /// Drops the previous stage's cached results so that they are reread, because a lost result may
   /// be replaced.
   synchronized void forgetStage() {
     later = null;

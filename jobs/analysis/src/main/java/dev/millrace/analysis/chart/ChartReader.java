@@ -11,24 +11,27 @@ import java.util.List;
 import java.util.OptionalDouble;
 import java.util.function.DoublePredicate;
 
-/// Reads views from a chart file. Not thread-safe.
+/// Reads the data for a time range from a chart file, at the resolution that a display needs. Not
+/// thread-safe.
 ///
-/// Opening takes one or two reads. A view of evenly sampled values takes one or two pages of links
-/// and up to four blocks or one stretch of packed samples, whatever the size of the file and the
-/// range. Any user can store a file under a chart's name, so every length is checked, and a wrong
-/// one is `BAD_INPUT`.
+/// Opening the file takes one or two reads. A view of evenly sampled values reads one or two pages
+/// of links, and up to four blocks or one contiguous range of packed samples, regardless of the
+/// size of the file and the range. Any user can store a file under a chart's name, so every length
+/// is validated, and an invalid one causes `BAD_INPUT`.
 public final class ChartReader {
   private static final int TAIL_BYTES = 4096;
   private static final int FOOTER_BYTES = 12;
   private static final int MAX_DIRECTORY_BYTES = 16 << 20;
 
-  /// Where values are so dense that a range has more blocks, the level above is read.
+  /// The maximum number of blocks that a view reads. If a range has more, the next coarser level is
+  /// used.
   private static final int VIEW_BLOCKS = 4;
 
   private static final int PACKED_VIEW_BLOCKS = 15;
   private static final int MAX_PACKED_READ_BYTES = 4 << 20;
 
-  /// The columns for the ends of the range, and one before and after it.
+  /// The number of columns reserved for the two ends of the range, and for one column before and
+  /// after it.
   private static final int OUTER_COLUMNS = 4;
 
   private record Level(long widthMicros, List<Link> pages, boolean packed) {}
@@ -48,10 +51,11 @@ public final class ChartReader {
     }
   }
 
-  /// The view between two times, which are both included.
+  /// Returns the view between two times, both inclusive.
   ///
-  /// @param columns the most that the view may have; from 8 to [ChartView#MAX_COLUMNS] are used
-  /// @throws MillraceException `INVALID_ARGUMENT` if the times are not a range
+  /// @param columns the maximum number of columns, which is clamped to between 8 and
+  ///   [ChartView#MAX_COLUMNS]
+  /// @throws MillraceException `INVALID_ARGUMENT` if the times are not a valid range
   public ChartView view(double fromSeconds, double toSeconds, int columns) {
     if (!(fromSeconds <= toSeconds)) {
       throw MillraceException.invalid("chart: invalid time range: specify the earlier time first");
@@ -66,8 +70,8 @@ public final class ChartReader {
     }
   }
 
-  /// The time of the first sample after `afterSeconds` that has a wanted value. It reads all
-  /// samples up to that one.
+  /// Returns the time of the first sample after `afterSeconds` whose value satisfies `wanted`. This
+  /// reads every sample up to the match.
   public OptionalDouble next(double afterSeconds, DoublePredicate wanted) {
     long start = ChartWriter.micros(afterSeconds) + 1;
     long offset = -1;
@@ -183,7 +187,7 @@ public final class ChartReader {
     return entries;
   }
 
-  /// Packed blocks lie almost side by side, so one read gets them all.
+  /// Decodes packed blocks. They are stored almost contiguously, so a single read fetches them all.
   private List<Entry> unpack(List<Link> blocks, long start, long end) {
     long first = blocks.getFirst().offset();
     long length = blocks.getLast().offset() + blocks.getLast().length() - first;

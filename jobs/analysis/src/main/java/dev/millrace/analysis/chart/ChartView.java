@@ -2,10 +2,10 @@ package dev.millrace.analysis.chart;
 
 import java.util.List;
 
-/// What a chart draws of one series for a range of time.
+/// The data needed to draw one series over a time range, as one minimum and maximum per column.
 ///
-/// Times without samples have no column. If the series goes on before or after the range, one more
-/// column is there, so that a line can reach the edge.
+/// Periods without samples have no column. If the series continues before or after the range, an
+/// extra column is included on that side, so that the line can reach the edge.
 ///
 /// @param widthSeconds the time that a column covers, or 0 if each column is one sample
 public record ChartView(double widthSeconds, List<Column> columns) {
@@ -16,9 +16,10 @@ public record ChartView(double widthSeconds, List<Column> columns) {
     columns = List.copyOf(columns);
   }
 
-  /// The extremes from `seconds` on.
+  /// The lowest and highest values in the column that starts at `seconds`.
   ///
-  /// @param min NaN if the column has only the start of a gap, as `max` is then
-  /// @param gap whether a gap begins in this column: draw no line to the next one
+  /// @param min NaN if the column contains only the start of a gap, in which case `max` is also NaN
+  /// @param gap whether a gap begins in this column, so that no line should be drawn to the next
+  ///   one
   public record Column(double seconds, float min, float max, boolean gap) {}
 }

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes a chart file in one pass. Not thread-safe. See decisions 49 and 228.
 ///
-/// It holds one block for each level, and 20 bytes for each 1.5 MiB written.
+/// The writer keeps one block per level in memory, plus 20 bytes for each 1.5 MiB written.
 public final class ChartWriter {
-  /// Times lie within this distance of 0, which is about 18,000 years.
+  /// The maximum absolute value of a time, about 18,000 years.
   static final long MAX_MICROS = 1L << 59;
 
   /// The ASCII bytes of `MRCHART1`.
@@ -28,7 +28,8 @@ public final class ChartWriter {
   private static final int LONGEST_ENTRY_BYTES = 19;
   private static final int PAGE_LINKS = 128;
 
-  /// The usual step of a series is the median among this many samples at its start.
+  /// The typical sampling interval of a series is estimated as the median over this many samples at
+  /// its start.
   private static final int PROBE_SAMPLES = 64;
 
   private static final int FIRST_FACTOR = 8;
@@ -52,7 +53,7 @@ public final class ChartWriter {
   private double lastSeconds = Double.NEGATIVE_INFINITY;
   private boolean inGap;
 
-  /// Begins the result of this name.
+  /// Creates the result file with the given name.
   public ChartWriter(Output output, String file) {
     this.file = file;
     this.out = output.create(file);
@@ -130,7 +131,7 @@ public final class ChartWriter {
     return Float.isInfinite(stored) ? Math.copySign(Float.MAX_VALUE, stored) : stored;
   }
 
-  /// Ends the file.
+  /// Writes the remaining blocks and the directory, completing the file.
   public void finish() throws IOException {
     List<Level> levels = new ArrayList<>();
     flush();
@@ -143,7 +144,8 @@ public final class ChartWriter {
     DataOutputStream directory = new DataOutputStream(bytes);
     directory.writeInt(levels.size() + (packed ? 1 : 0));
     if (packed) {
-      // Releases up to 0.5.0 can't unpack samples. These two entries lead them to the finest level.
+      // Releases up to 0.5.0 can't read packed samples. These two entries direct them to the finest
+      // aggregated level instead.
       writeLevel(directory, 0, List.of());
       writeLevel(directory, 1, levels.get(1).pages);
       levels.add(levels.removeFirst());
@@ -163,7 +165,7 @@ public final class ChartWriter {
     directory.write(bytes(pages));
   }
 
-  /// The report's entry for the chart so far, without a person and without limits.
+  /// Returns the report entry for the data written so far, with no person or limits set.
   public Report.Chart describe(String channel, String unit) {
     double from = micros(samples == null ? times[0] : firstSeconds) / 1e6;
     double to = Math.max(from, micros(lastSeconds) / 1e6);
@@ -203,7 +205,7 @@ public final class ChartWriter {
     return bytes.array();
   }
 
-  /// The lower of two values, of which NaN is not a value.
+  /// Returns the lower of two values, ignoring NaN.
   static float lower(float one, float other) {
     return other < one || Float.isNaN(one) ? other : one;
   }
@@ -212,7 +214,8 @@ public final class ChartWriter {
     return other > one || Float.isNaN(one) ? other : one;
   }
 
-  /// Writes the entries of one level, and gathers them into the entries of the level above.
+  /// Writes the entries of one level, and aggregates them into the entries of the next coarser
+  /// level.
   private final class Level {
     final long widthMicros;
     final List<Link> pages = new ArrayList<>();
@@ -326,7 +329,7 @@ public final class ChartWriter {
       }
     }
 
-    /// Writes a value with its highest byte first, and returns the place after it.
+    /// Writes a value in big-endian order, and returns the index after it.
     private int put(int at, float value) {
       int bits = Float.floatToRawIntBits(value);
       block[at] = (byte) (bits >> 24);
@@ -352,7 +355,8 @@ public final class ChartWriter {
     }
 
     private void passUp() throws IOException {
-      // Few entries of such a width fit into all times, so this level is the top.
+      // Entries this wide cover the whole possible time range with just a few, so no higher level
+      // is needed.
       if (entries == 0 || widthMicros > MAX_MICROS / 16) {
         return;
       }

@@ -2,7 +2,7 @@ package dev.millrace.analysis.chart;
 
 import java.nio.ByteBuffer;
 
-/// Where a block or a page is in the file, and the time of its first entry.
+/// A pointer to a block or page in a chart file, with the time of its first entry.
 record Link(long firstMicros, long offset, int length) {
   static final int BYTES = 20;
 

@@ -1,4 +1,7 @@
-/// Chart files. Each has one series, with levels of its minima and maxima.
+/// The chart file format, which lets the console draw any time range of a long series with a few
+/// small reads. Each file holds one series, plus successively coarser levels of its minima and
+/// maxima. An analysis writes the file with `ChartWriter`, and `ChartReader` turns it into a
+/// `ChartView`.
 ///
 /// ```
 /// file      = (block | page)* directory length:int magic:long         big-endian
@@ -11,10 +14,10 @@
 /// level     = widthMicros:long count:int link*           its pages
 /// ```
 ///
-/// Level 0 has the samples. An entry of a higher level covers a time of the level's width, which
-/// begins at a multiple of that width. Times without samples have no entry. A `step` is the time
-/// since the entry before, less the same time of that entry, as a zigzag varint. Both times are 0
-/// at the start of a block.
+/// Level 0 holds the samples. An entry in a higher level covers an interval of the level's width,
+/// starting at a multiple of that width. Intervals without samples have no entry. A `step` is
+/// delta-of-delta encoded as a zigzag varint: it is the time since the previous entry, minus the
+/// previous such interval. Both intervals are 0 at the start of a block.
 ///
 /// Since release 0.6.0, a long series of evenly spaced samples is packed. Its directory has one
 /// more level after the counted ones, which replaces the first two. The blocks of that level are:

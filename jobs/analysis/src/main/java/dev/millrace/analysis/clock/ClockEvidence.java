@@ -22,9 +22,9 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// What the times of a table show of their format. Not thread-safe.
+/// Infers the format of a table's time column from its cells. Not thread-safe.
 public final class ClockEvidence {
-  /// The years 1982 to 2064, with a time of day.
+  /// Matches a spreadsheet serial date between 1982 and 2064 that includes a time of day.
   private static final Pattern SPREADSHEET_DAY = Pattern.compile("[345]\\d{4}[.,]\\d{4,}");
 
   /// Matches a date such as `20270314080000`.
@@ -34,7 +34,7 @@ public final class ClockEvidence {
 
   private static final String COMPACT_PATTERN = "yyyyMMddHHmmssSSS";
 
-  /// Matches a unit that says that the clock counts something, but not how long that is.
+  /// Matches a unit that says that the clock counts ticks, but not how long a tick is.
   private static final Pattern UNKNOWN_TICK =
       Pattern.compile("(?i).*(?:tick|count|frame|cycle|sample|jiff|\\d ?k?hz|/ ?\\d).*");
 
@@ -61,13 +61,13 @@ public final class ClockEvidence {
   private long timesOfDay;
   private long stopwatch;
 
-  /// What the rest of the table says about its times.
+  /// Information from the rest of the table that helps to interpret its times.
   ///
-  /// @param unit as the header has it, or empty
+  /// @param unit the unit as written in the header, or empty
   /// @param plainName whether the column has a name such as `time`, which usually counts seconds
-  /// @param waves whether a column has the name of a wave, which needs 50 or more samples per
+  /// @param waves whether any column is named like a waveform, which needs 50 or more samples per
   ///   second
-  /// @param perSecond the rate that the title or the template states
+  /// @param perSecond the sampling rate that the title or the template states
   /// @param tickSeconds the length of the unit, if the header states a fraction of a second
   public record Hints(
       String unit,
@@ -80,8 +80,8 @@ public final class ClockEvidence {
     this.file = file;
   }
 
-  /// Whether all fractions after a colon have one or two digits, and the same number of them. They
-  /// are then tenths or hundredths, and otherwise milliseconds.
+  /// Whether all fractions after a colon have the same length of one or two digits. Such fractions
+  /// are tenths or hundredths of a second, and any others are milliseconds.
   public boolean hasDecimalsAfterColon() {
     return fractionDigits.size() == 1 && !fractionDigits.contains(3);
   }
@@ -124,13 +124,13 @@ public final class ClockEvidence {
     }
   }
 
-  /// Whether more rows are not needed.
+  /// Whether enough rows have been seen to determine the format.
   public boolean settled() {
     return order.settled();
   }
 
-  /// Whether a stated format can be meant for these times. An order of dates says nothing about a
-  /// file without dates, and a unit nothing about one without numbers.
+  /// Whether a format that the user stated is applicable to these times. A date order does not
+  /// apply to a file without dates, and a unit does not apply to a file without numeric times.
   public boolean concerns(String format) {
     if (format.matches("(?:day|month|year)-first")) {
       return hasDates();
@@ -139,7 +139,8 @@ public final class ClockEvidence {
         || TimeFormat.of(format).filter(named -> named.unitMicros() > 0).isEmpty();
   }
 
-  /// Warns of a stated unit that contradicts the header, as an answer for another file may.
+  /// Warns if the stated unit contradicts the header, which can happen when an answer was meant for
+  /// another file.
   public void check(TimeFormat stated, String unit, Consumer<String> warnings) {
     Units.ofTime(unit)
         .filter(written -> stated.unitMicros() > 0 && written.unitMicros() != stated.unitMicros())
@@ -153,10 +154,10 @@ public final class ClockEvidence {
     return dates >= Math.max(numbers.count(), timesOfDay + stopwatch);
   }
 
-  /// The word of a [TimeFormat], or a pattern.
+  /// Decides the format, and returns the name of a [TimeFormat] or a date pattern.
   ///
-  /// @param warnings gets what was assumed
-  /// @throws OpenDoubts when there are several readings
+  /// @param warnings receives any assumptions that were made
+  /// @throws OpenDoubts if the times can be read in several ways
   public String format(Hints hints, Consumer<String> warnings) {
     if (hasDates()) {
       return order.decide(file, warnings).word();
@@ -171,7 +172,7 @@ public final class ClockEvidence {
       return (seconds >= 1e9 && seconds < 1e10 ? TimeFormat.EPOCH_SECONDS : TimeFormat.SECONDS)
           .word();
     }
-    // A clock that counts from 1970 shows a year from 2001 to 2286.
+    // Numbers are treated as Unix time if they would fall in the years 2001 to 2286.
     Optional<TimeFormat> epoch =
         Stream.of(TimeFormat.values())
             .filter(format -> format.kind() == TimeFormat.Kind.EPOCH)
@@ -192,7 +193,8 @@ public final class ClockEvidence {
     return epoch.or(() -> unit).orElseGet(() -> withoutUnit(hints, warnings)).word();
   }
 
-  /// A stopwatch begins near 0:00, and a clock seldom does.
+  /// Distinguishes a time of day from a stopwatch time in minutes and seconds. A stopwatch starts
+  /// near 0:00, whereas a wall clock rarely does.
   private TimeFormat withColons(String unit) {
     boolean mostlyTwo = twoParts.count() * 2 > timesOfDay + stopwatch;
     if (stopwatch > timesOfDay || (mostlyTwo && unit.matches("m+s+|minsec"))) {
@@ -208,8 +210,8 @@ public final class ClockEvidence {
             new Doubt.Choice(TimeFormat.MINUTES_AND_SECONDS.word(), "minutes and seconds")));
   }
 
-  /// Returns the pattern of a date that is written as one number. With minutes, such a number would
-  /// be a time before 1977 or after 2500.
+  /// Returns the pattern of a date that is written as a single number. If it includes minutes, no
+  /// question is needed: as a Unix time, it would be before 1977 or after 2500.
   private String compactDate(TimeFormat asNumber) {
     String pattern = COMPACT_PATTERN.substring(0, compactDates.first().length());
     if (pattern.contains("mm")) {

@@ -2,15 +2,16 @@ package dev.millrace.analysis.clock;
 
 import java.util.Optional;
 
-/// How the rows of a table get their times.
+/// Describes how to determine the time of each row in a table.
 ///
-/// @param format the word of a [TimeFormat], or a pattern
-/// @param perSecond the rate of the format `samples`
-/// @param start the date and time from which an elapsed time counts, in a form that shows its order
-/// @param utc whether times without an offset are in UTC, whatever the zone is
+/// @param format the name of a [TimeFormat], or a date pattern
+/// @param perSecond the sampling rate, for the format `samples`
+/// @param start the date and time from which elapsed times count, in a form whose field order is
+///   unambiguous
+/// @param utc whether times without an offset are in UTC, regardless of `zone`
 /// @param mark the decimal mark
-/// @param decimalsAfterColon whether `0:00:01:50` is a second and a half, and not 1.05 seconds
-/// @param scale multiplies a numeric time, such as 1/256 for a clock that counts in `s/256`
+/// @param decimalsAfterColon whether `0:00:01:50` means 1.5 seconds instead of 1.05 seconds
+/// @param scale a factor applied to numeric times, such as 1/256 for a clock that counts in `s/256`
 public record RowClock(
     Basis basis,
     String format,
@@ -22,11 +23,11 @@ public record RowClock(
     boolean decimalsAfterColon,
     double scale) {
   public enum Basis {
-    /// Each row has its time.
+    /// Each row contains its own time.
     TIMES,
-    /// Each row is the next sample.
+    /// Rows have no times, and each row is the next sample.
     ROWS,
-    /// Each row has the time since the one before.
+    /// Each row contains the time elapsed since the previous row.
     INTERVALS
   }
 }

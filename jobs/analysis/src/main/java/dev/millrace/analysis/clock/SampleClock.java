@@ -21,10 +21,11 @@ import java.util.stream.IntStream;
 public record SampleClock(double perSecond, long stepMicros, double shared, long jitterMicros) {
   public static final SampleClock NONE = new SampleClock(0, 0, 0, 0);
 
-  /// This many equal rows at each time are a packet of a flat signal, and not duplicates.
+  /// If each timestamp has at least this many equal rows, they are treated as a packet of samples
+  /// from a flat signal, not as duplicates.
   private static final int PACKET_ROWS = 8;
 
-  /// A steady clock is never more than this many samples off.
+  /// The maximum number of samples by which a steady clock may deviate from its mean rate.
   private static final double MAX_DRIFT = 2;
 
   private static final long LONGEST_DELAY_MICROS = 2_000_000;
@@ -32,19 +33,20 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
 
   /// One of the first rows of a series.
   ///
-  /// @param cells those that are equal in a row and its duplicate
+  /// @param cells the cells that are compared to recognize a duplicate row
   public record Sample(long micros, List<String> cells) {}
 
-  /// Times are rounded when more than one in this many has rows with different values.
+  /// Timestamps are considered rounded if more than one in this many is shared by rows with
+  /// different values.
   private static final int RARE = 50;
 
-  /// Consecutive rows with one time.
+  /// Consecutive rows that share a timestamp.
   private record Stamp(long micros, List<List<String>> rows) {}
 
   /// The time and the samples from one timestamp to the next.
   private record Step(long micros, int samples) {}
 
-  /// Measures a series, without its gaps.
+  /// Estimates the sampling rate of a series from its first rows, excluding gaps.
   public static SampleClock of(List<Sample> written) {
     long back =
         IntStream.range(1, written.size())
@@ -88,7 +90,7 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
     List<Step> usual = all.stream().filter(step -> step.micros() < 1.9 * median).toList();
     List<Step> delayed = all.stream().filter(step -> step.micros() < LONGEST_DELAY_MICROS).toList();
     boolean bursts = delayed.size() - usual.size() >= MIN_DELAYS && rate(delayed) * 2 < rate(usual);
-    // A few close rows in a slow table are not a wave with long gaps.
+    // A few closely spaced rows in a slow table must not be mistaken for a waveform with long gaps.
     if (median >= LONGEST_DELAY_MICROS
         || delayed.size() < MIN_DELAYS
         || !(bursts || drift(usual) > MAX_DRIFT)) {
@@ -120,8 +122,8 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
         / Math.max(1, steps.stream().mapToLong(Step::micros).sum());
   }
 
-  /// The rate of some steps. It is a whole number if the times are too coarse to distinguish it
-  /// from one.
+  /// Returns the sampling rate over these steps, rounded to a whole number if the timestamps are
+  /// too coarse to distinguish it from one.
   private static double nearWhole(List<Step> steps, boolean rounded) {
     double rate = rate(steps);
     var lengths = steps.stream().mapToLong(Step::micros).summaryStatistics();
@@ -134,10 +136,10 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
         : rate;
   }
 
-  /// Returns this clock with the rate that all rows of the table show.
+  /// Returns this clock with its rate corrected using all rows of the table.
   ///
-  /// @param steps how many steps from one row to the next are not a gap
-  /// @param micros their sum
+  /// @param steps the number of intervals between consecutive rows that are not gaps
+  /// @param micros the total length of those intervals
   public SampleClock refined(long steps, long micros) {
     double rate = (double) steps * 1e6 / (double) micros;
     boolean differs = Math.abs((double) steps - samples(micros)) > 1 + samples(jitterMicros);
@@ -146,7 +148,7 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
         : this;
   }
 
-  /// How many samples the rows run ahead of their mean rate, from the least to the most.
+  /// Returns the peak-to-peak deviation of the rows from their mean rate, in samples.
   private static double drift(List<Step> steps) {
     double rate = rate(steps);
     double ahead = 0;
@@ -178,17 +180,17 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
         .count();
   }
 
-  /// The samples that fit into a time.
+  /// Returns the number of samples in a duration.
   public double samples(long micros) {
     return (double) micros * perSecond / 1e6;
   }
 
-  /// Whether samples are missing between two times. An export with a fixed number of digits rounds
-  /// more as the time grows, so a longer step is not a gap if it is a power of ten with its
-  /// samples.
+  /// Whether samples are missing between two timestamps that are `micros` apart. An export with a
+  /// fixed number of significant digits rounds more coarsely as the time grows. A longer step is
+  /// therefore not a gap if it is a power of ten and has enough rows to fill it.
   ///
-  /// @param usualMicros the last step that was no gap
-  /// @param rows those with the earlier time
+  /// @param usualMicros the last step that was not a gap
+  /// @param rows the number of rows with the earlier timestamp
   public boolean isGap(long micros, long usualMicros, long rows) {
     return micros > jitterMicros
         && samples(micros) > 1.5 * Math.max(1, samples(usualMicros))

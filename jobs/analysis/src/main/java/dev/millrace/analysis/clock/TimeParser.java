@@ -20,10 +20,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the time of one row, as far as it does not depend on other rows. Thread-safe.
+/// Parses the time cell of one row, doing only the work that does not depend on other rows.
+/// Thread-safe.
 ///
-/// The result is a *stamp*: microseconds shifted left by one bit, which is set when the text has an
-/// offset from UTC. It is not a record, because there is one for each row.
+/// The result is a *stamp*: a `long` that holds microseconds shifted left by one bit. The low bit
+/// is set if the text has a UTC offset. A primitive is used instead of a record because there is
+/// one stamp per row.
 public final class TimeParser {
   static final Pattern FRACTION_AFTER_COLON =
       Pattern.compile("(?<!\\d)(\\d{1,3}:\\d\\d?:\\d\\d?):(\\d{1,3})(?![\\d:])");
@@ -63,14 +65,15 @@ public final class TimeParser {
     return format;
   }
 
-  /// Whether evenly rising stamps always give evenly rising times, which a time zone can prevent.
+  /// Whether evenly spaced stamps always give evenly spaced times. A time zone, for example, can
+  /// prevent this.
   public boolean isLinear() {
     return clock.basis() == RowClock.Basis.TIMES
         && clock.zone().isEmpty()
         && format.kind() != TimeFormat.Kind.TIME_OF_DAY;
   }
 
-  /// The stamp, or [DateText#NONE].
+  /// Returns the stamp, or [DateText#NONE] if the text is not a valid time.
   public long parse(String written) {
     String text =
         clock.decimalsAfterColon() && pattern.isEmpty()
@@ -104,7 +107,7 @@ public final class TimeParser {
     return micros < 0 ? DateText.NONE : micros;
   }
 
-  /// After an hour a stopwatch gets a third part.
+  /// Parses minutes and seconds. After an hour, a stopwatch adds a third field.
   private static long stopwatch(String text) {
     long micros = DateText.minutesAndSeconds(text);
     return unlessNegative(micros < 0 ? DateText.timeOfDay(text) : micros);
@@ -123,7 +126,8 @@ public final class TimeParser {
     return Math.abs(micros) < MAX_MICROS ? Math.round(micros) : DateText.NONE;
   }
 
-  /// The digits of a day's fraction end before the microseconds.
+  /// Parses a spreadsheet serial date. It is rounded to milliseconds, because the fraction of a day
+  /// has too few digits for microseconds.
   private long spreadsheetDay(String text) {
     long micros = scaled(text);
     return micros == DateText.NONE
@@ -145,7 +149,7 @@ public final class TimeParser {
       TemporalAccessor parsed = pattern.parse(text);
       LocalTime time = parsed.query(TemporalQueries.localTime());
       LocalDate date = LocalDate.from(parsed);
-      // A clock of 12 hours without AM or PM has minutes, but no time.
+      // A 12-hour pattern without AM or PM yields minutes but no complete time, so reject it.
       if (Math.abs(date.getYear()) > 9999
           || (time == null && parsed.isSupported(ChronoField.MINUTE_OF_HOUR))) {
         return DateText.NONE;

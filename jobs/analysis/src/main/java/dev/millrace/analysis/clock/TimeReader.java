@@ -19,17 +19,18 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Turns the stamps of a [TimeParser] into microseconds, in the order of the file. Not thread-safe.
+/// Converts the stamps of a [TimeParser] to microseconds. Rows must be passed in file order. Not
+/// thread-safe.
 ///
-/// Elapsed times count from 0, and dates from 1970. A date without a zone is counted as if it were
-/// in UTC, and is written without a zone again.
+/// Elapsed times count from 0, and dates from 1970. A date without a zone is treated as UTC, and is
+/// later written without a zone again.
 public final class TimeReader {
   private static final long NONE = DateText.NONE;
 
   private static final long MINUTE = 60_000_000;
   private static final long HOUR = 60 * MINUTE;
 
-  /// A step back of up to this is a repeated row, and not the change of the clock.
+  /// A backward step of up to this length is treated as a repeated row, not as a clock change.
   private static final long REPEAT = 5 * MINUTE;
 
   private static final int MAX_SERIES = 100_000;
@@ -52,7 +53,7 @@ public final class TimeReader {
   private SeriesState current = new SeriesState();
   private @Nullable Boolean zoned;
 
-  /// The last time of one series, and the last step that was not 0.
+  /// The last time of one series, and its last non-zero step.
   private static final class SeriesState {
     long last = NONE;
     long step;
@@ -82,15 +83,16 @@ public final class TimeReader {
         zoned == null || zoned ? zone.or(() -> Optional.of(ZoneOffset.UTC)) : Optional.empty());
   }
 
-  /// Says that a row is left out. Where rows are counted, it takes the time of a sample.
+  /// Records that a row was skipped. If times are derived by counting rows, the row still occupies
+  /// one sample interval.
   public void skip() {
     current.rows++;
   }
 
-  /// The time of the next row of a series, or [DateText#NONE].
+  /// Returns the time of the next row of a series, or [DateText#NONE] if it is invalid.
   ///
-  /// @param series equal for the rows of a person, or of one channel of a person
-  /// @throws OpenDoubts when the order of the rows leaves a day or an hour open
+  /// @param series a key that is equal for all rows of one person, or of one channel of a person
+  /// @throws OpenDoubts if the order of the rows does not determine the day or the hour
   public long read(long stamp, Object series, long line) {
     if (stamp == NONE) {
       return NONE;
@@ -139,7 +141,8 @@ public final class TimeReader {
     return time;
   }
 
-  /// Finds the day by the order of the rows. The first row is on day 0.
+  /// Infers the day of a time that has no date from the order of the rows. The first row is on day
+  /// 0.
   private long timeOfDay(long time, SeriesState state, long line) {
 
     long day = DateText.DAY_MICROS;

@@ -9,9 +9,9 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-/// Writes times as results have them: seconds, or ISO 8601. Not thread-safe.
+/// Formats times for result files, as seconds or in ISO 8601. Not thread-safe.
 public final class TimeWriter {
-  /// No time is longer.
+  /// The maximum length of a formatted time.
   public static final int MAX_BYTES = 48;
 
   private static final long SECOND = 1_000_000;
@@ -26,7 +26,7 @@ public final class TimeWriter {
   private int secondsAt;
   private String offset = "";
 
-  /// Any whole second of that minute as bytes, or nothing.
+  /// The cached bytes of some whole second in the current minute, or an empty array.
   private byte[] ascii = {};
 
   /// @param zone absent for times without an offset
@@ -35,7 +35,7 @@ public final class TimeWriter {
     this.zone = zone;
   }
 
-  /// A writer of the same form for another thread.
+  /// Returns a writer with the same format, for use by another thread.
   public TimeWriter copy() {
     return new TimeWriter(calendar, zone);
   }
@@ -72,7 +72,7 @@ public final class TimeWriter {
     return text.append(offset).toString();
   }
 
-  /// Writes a time as ASCII, and returns the place after it.
+  /// Writes a time as ASCII, and returns the index after it.
   public int write(long micros, byte[] target, int at) {
     boolean whole = calendar && micros % SECOND == 0;
     if (whole && ascii.length > 0 && micros >= minuteMicros && micros - MINUTE < minuteMicros) {

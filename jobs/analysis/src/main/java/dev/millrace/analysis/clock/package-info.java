@@ -1,4 +1,9 @@
-/// The time of a table's rows: how it is written, its rate, and how results write it.
+/// Determines the time of each row in a table. Start with `RowClock`, which describes the result.
+///
+/// `ClockEvidence` infers the time format from the cells, and asks the user if it is ambiguous.
+/// While the table is read, `TimeParser` parses each cell independently, and `TimeReader` resolves
+/// what depends on the row order, such as midnight and daylight saving time. `SampleClock`
+/// estimates the sampling rate of a waveform, and `TimeWriter` formats times for the results.
 @NullMarked
 package dev.millrace.analysis.clock;
 

@@ -24,19 +24,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Collects what the result of one person shows, and decides its outcome. It is not a clinical
-/// alarm.
+/// Collects the findings for one person and decides whether the result needs review. This is not a
+/// clinical alarm.
 ///
-/// A finding that is more than mild calls for a look. Without one, any obstacle means that the
-/// result could not be judged. Nothing stands out only if some sign was checked.
+/// Any finding that is more than mild means that the result needs review. Otherwise, any obstacle,
+/// such as poor data, means that the result could not be judged. The outcome "nothing stands out"
+/// is possible only if at least one vital sign was checked.
 final class Attention {
-  /// The share of its time for which a sign or an ECG must be usable.
+  /// The minimum fraction of the recording for which a vital sign or an ECG must be usable.
   static final double MIN_COVERAGE = 0.8;
 
-  /// The weight of a heart that may have stopped. Other findings weigh up to 1.
+  /// The maximum weight, which is reserved for a possible cardiac arrest. Other findings weigh up
+  /// to 1.
   static final double MAX_WEIGHT = 1.9;
 
-  // A priority is a rank, plus a weight for how much of the recording it concerns.
+  // A priority is one of these ranks, plus a weight for how much of the recording is affected.
   private static final double SEVERE = 10;
   private static final double MODERATE = 8;
   static final double FAILURE = 7;
@@ -95,7 +97,9 @@ final class Attention {
     return attention;
   }
 
-  /// @param weight from 0 to [#MAX_WEIGHT]. It orders the findings of one severity
+  /// Records a finding.
+  ///
+  /// @param weight from 0 to [#MAX_WEIGHT]; it orders findings of the same severity
   void find(
       Severity severity, double weight, String sign, String text, Optional<Report.Point> place) {
     double rank =
@@ -120,13 +124,14 @@ final class Attention {
     assumption = Optional.of(text);
   }
 
-  /// Notes that a sign has enough values.
+  /// Records that a vital sign had enough values to be checked.
   void checked(String sign, double coverage) {
     checked.add(sign);
     leastCoverage = Math.min(leastCoverage, coverage);
   }
 
-  /// Notes why a sign was not checked. That is an obstacle only if no other was.
+  /// Records why a vital sign was not checked. This becomes an obstacle only if no other sign was
+  /// checked.
   void tooShort(String text) {
     tooShort.add(text);
   }
@@ -196,7 +201,8 @@ final class Attention {
         .findFirst();
   }
 
-  /// The oxygen that is given is checked too, but isn't enough for a judgement by itself.
+  /// Adds the oxygen supply to the checked signs. It isn't enough for a judgement by itself, so it
+  /// is added only if another sign was checked.
   private void noteSupplies(Report.Person person) {
     if (!checked.isEmpty()) {
       person.supplies().stream()
@@ -208,7 +214,7 @@ final class Attention {
     }
   }
 
-  /// The columns, waves and notes with values that nothing has judged.
+  /// Returns the columns, waveforms and notes that have values but were not checked.
   private List<String> unchecked(Report report, Optional<Report.Person> person) {
     boolean scored =
         checked.contains(Summaries.NEWS2)
@@ -272,7 +278,8 @@ final class Attention {
           switch (code(report, warning)) {
             case Warning.COUNTED, Warning.INFERRED, Warning.TOO_MANY_CHARTS, Warning.ECG_FIGURES ->
                 true;
-            // Most devices write some column without rules, which matters only if no sign has any.
+            // Most devices export some column that has no rules. This matters only if no vital sign
+            // has any.
             case Warning.NO_RULES -> !(checked.isEmpty() && tooShort.isEmpty());
             case Warning.NO_NEWS2_ROUND -> scored;
             default -> false;
@@ -302,7 +309,8 @@ final class Attention {
                 : Warning.codeOf(warning));
   }
 
-  /// Rows that name no known person may be anyone's.
+  /// Reports rejected rows that have abnormal values. A row that names no known person counts for
+  /// everyone.
   private void judgeSetAside(Report report, Optional<Report.Person> person) {
     String name = person.map(Report.Person::name).orElse("");
     report.setAside().stream()
@@ -325,7 +333,7 @@ final class Attention {
     }
   }
 
-  /// A warning ends with its remedy, unless the part before that only names a place.
+  /// Removes the advice from the end of a warning, unless the text before it only names a location.
   private static String withoutRemedy(String warning) {
     String start = warning.substring(0, Math.max(0, warning.lastIndexOf(": ")));
     return !warning.endsWith(")") && start.split(" ", -1).length > 4 ? start : warning;

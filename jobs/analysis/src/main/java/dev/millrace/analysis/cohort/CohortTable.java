@@ -22,18 +22,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Collects `cohort.csv`: one row for each recording and person. Not thread-safe.
+/// Builds `cohort.csv`, which has one row for each recording and person. Not thread-safe.
 public final class CohortTable {
   public static final String FILE = "cohort.csv";
 
-  /// The signs of the most rows have columns. Spreadsheets open no table of more than 16,384.
+  /// The maximum number of vital signs that get columns, chosen by how many rows have them.
+  /// Spreadsheets can't open a table with more than 16,384 columns.
   private static final int MAX_SIGNS = 500;
 
   private static final String HEADER =
       "recording,folder,file,person,state,from,to,seconds,coverage,needs_look,reasons,warnings,"
           + "rows_in,rows_kept";
 
-  /// These columns follow the header by which the tables of all releases are known.
+  /// Columns that follow `HEADER`. They are kept separate because `HEADER` is used to recognize the
+  /// cohort tables of all releases.
   private static final List<String> ASSESSMENT =
       List.of("outcome", "checked", "worst_episode", "severity", "not_checked");
 
@@ -41,7 +43,7 @@ public final class CohortTable {
 
   private record Entry(String name, String folder, String file, RecordingSummary summary) {}
 
-  /// The figures that any row has for one sign.
+  /// The statistics that at least one row has for a vital sign.
   private static final class Columns {
     final Set<String> figures = new LinkedHashSet<>();
     int rows;
@@ -50,7 +52,8 @@ public final class CohortTable {
   private final List<Entry> entries = new ArrayList<>();
   private final Map<String, Columns> signs = new LinkedHashMap<>();
 
-  /// Whether a file is such a table, and not a list of someone's own with the same name.
+  /// Whether a file is a generated cohort table, as opposed to a user's own file with the same
+  /// name.
   public static boolean isTable(Source file) {
     return Arrays.equals(file.bytes(0, HEADER.length()), HEADER.getBytes(US_ASCII));
   }
@@ -61,7 +64,8 @@ public final class CohortTable {
 
   /// Adds a recording.
   ///
-  /// @param parent the name of the folder that has its files. It is shown if `name` has no folders
+  /// @param parent the name of the folder that contains the recording's files. It is shown if
+  ///   `name` includes no folder
   public void add(String name, String parent, String file, RecordingSummary summary) {
     int slash = name.lastIndexOf('/');
     entries.add(new Entry(name, slash < 0 ? parent : name.substring(0, slash), file, summary));

@@ -10,8 +10,8 @@ import dev.millrace.client.operation.CohortOperations.Severity;
 import dev.millrace.tables.CsvWriter;
 import java.util.Optional;
 
-/// Judges an ECG or a list of RR intervals. `docs/analysis-cohort.md` has the source of each
-/// number.
+/// Derives findings from the summary of an ECG or a list of RR intervals. `docs/analysis-cohort.md`
+/// gives the source of each threshold.
 final class EcgChecks {
   private static final double LOW_RATE = 50;
   private static final double HIGH_RATE = 100;
@@ -23,15 +23,15 @@ final class EcgChecks {
   private static final double SUSTAINED_SECONDS = 30;
   private static final double NOTABLE_EARLY = 0.05;
 
-  /// The share of irregular or paced beats from which they are reported.
+  /// Irregular or paced beats are reported once they reach this fraction of all beats.
   private static final double NOTABLE_SHARE = 0.03;
 
   private static final double MAX_LEFT_OUT = 0.2;
 
-  /// With a smaller share of normal beats, the wide beats may be the patient's usual ones.
+  /// If the fraction of normal beats is below this, the wide beats may be the patient's usual ones.
   private static final double MIN_NORMAL = 0.05;
 
-  /// A resting ECG has ten seconds.
+  /// The minimum usable duration, chosen to accept a standard ten-second resting ECG.
   private static final double MIN_SECONDS = 9;
 
   private final Attention attention;
@@ -87,7 +87,8 @@ final class EcgChecks {
             attention.obstacle(0, "the ECG has no usable beats " + attention.words.stretch(gap)));
   }
 
-  /// The longer the heart does not pump, the earlier its finding comes.
+  /// Returns the weight of a pause. The longer the heart does not pump, the higher the finding is
+  /// ranked.
   private static double weightOfStop(double seconds) {
     return seconds < SEVERE_PAUSE_SECONDS
         ? 0.6 + seconds / 100
@@ -126,7 +127,8 @@ final class EcgChecks {
         Optional.of(pause));
   }
 
-  /// A report of release 0.4.0 has only the extremes of the rate.
+  /// Judges the heart rate from its extremes, which are all that a report from release 0.4.0
+  /// contains.
   private void judgeRates(Events events) {
     Optional<Point> low = events.lowestMinute().filter(rate -> rate.value() < RED_LOW_RATE);
     low.or(() -> events.lowestRate().filter(rate -> rate.value() < LOWEST_RATE))
@@ -188,7 +190,8 @@ final class EcgChecks {
         Optional.of(run.rate()));
   }
 
-  /// Outside a ward, some irregular minutes are deep breathing or movement.
+  /// Reports an irregular rhythm. Outside a ward, a few irregular minutes may just be deep
+  /// breathing or movement.
   private void judgeIrregularity(EcgSummary ecg, EcgSummary.Quality quality) {
     double share = quality.irregularShare();
     var fibrillation = ecg.atrialFibrillation().filter(found -> found.episodes() > 0).orElse(null);

@@ -4,10 +4,11 @@ import dev.millrace.analysis.report.Report;
 import dev.millrace.client.operation.CohortOperations.Severity;
 import java.util.Optional;
 
-/// Judges one sign by its limits, whether it is a column or comes from a wave.
+/// Derives findings by comparing one vital sign with its limits. The sign may be a table column or
+/// be derived from a waveform.
 ///
-/// @param chart the sign whose chart shows a finding
-/// @param name as the text of a finding has it
+/// @param chart the name of the sign whose chart shows the finding
+/// @param name the sign's name as it appears in the finding's text
 record LimitChecks(Attention attention, String chart, String name, Report.Sign sign) {
 
   void judge() {

@@ -6,10 +6,10 @@ import dev.millrace.client.operation.CohortOperations.RecordingSummary;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Words the summary of a report whose recording has been replaced. Its findings stay, because they
-/// may not have been seen, but it never says that nothing stands out.
+/// Marks a summary as outdated when its recording has been replaced. The findings are kept, because
+/// nobody may have seen them yet, but an outdated summary never says that nothing stands out.
 public final class Outdated {
-  /// The first reason and the first obstacle of such a summary.
+  /// The text that is put first in an outdated summary's reasons and obstacles.
   public static final String REASON = "Outdated: the recording has changed since this analysis";
 
   private Outdated() {}
@@ -24,7 +24,7 @@ public final class Outdated {
         summary.persons().stream().map(Outdated::mark).toList());
   }
 
-  /// Puts the reason before what was said about the earlier recording.
+  /// Prefixes a statement about the earlier recording with the notice that it is outdated.
   public static String before(String text) {
     return REASON + ". The earlier one: " + text;
   }

@@ -7,20 +7,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Adds what a lab's own script has returned to the summary of a person. A script adds findings and
-/// obstacles, and never counts as a check. So it can raise an outcome, but not lower it.
+/// Adds the results of a lab's own script to a person's summary. A script can add findings and
+/// obstacles, but never counts as a check. It can therefore make the outcome more serious, but
+/// never less.
 public final class ScriptChecks {
-  /// Begins the name of a script's figure among the signs.
+  /// The prefix that marks a script's figures in the list of vital signs.
   public static final String PREFIX = "script:";
 
-  /// The only figure of such a sign. No sign of a recording has it.
+  /// The name of the single statistic that a script's figure has. Real vital signs never have it.
   public static final String VALUE = "value";
 
-  /// The obstacle of an analysis whose script or environment has another version, or is gone.
+  /// The obstacle reported when the script or its environment has changed or been deleted since the
+  /// analysis.
   public static final String STALE =
       "the lab's script or its environment has changed since this analysis";
 
-  /// An assessment lists few findings, and the built-in ones must stay among them.
+  /// The maximum number of script findings. An assessment lists only a few findings, and the
+  /// built-in ones must not be crowded out.
   private static final int MAX_FINDINGS = 3;
 
   private ScriptChecks() {}

@@ -12,9 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Judges the vital signs of one person. `docs/analysis-cohort.md` has the source of each number.
+/// Derives findings from the vital signs of one person. `docs/analysis-cohort.md` gives the source
+/// of each threshold.
 final class SignChecks {
-  /// Oxygen calls for a look from these litres a minute.
+  /// The oxygen flow, in litres per minute, at which a result needs review.
   private static final double MUCH_OXYGEN = 5;
 
   private static final double MOST_OXYGEN = 10;
@@ -25,16 +26,17 @@ final class SignChecks {
   private static final double SEVERE_ODI = 30;
   private static final double HOUR_SECONDS = 3600;
 
-  /// Less is too little to say that nothing stands out.
+  /// The minimum amount of data needed to conclude that nothing stands out.
   private static final int MIN_VALUES = 5;
 
   private static final double MIN_SECONDS = 300;
 
-  /// A temperature is not taken in each round, and a watch measures now and then. For them, this
-  /// share of the time is enough.
+  /// The coverage required of occasional measurements. Temperature is not taken on every round, and
+  /// a watch measures only now and then.
   private static final double MIN_OF_OCCASIONAL = 0.5;
 
-  /// A sign with a value at least this often is expected throughout the recording.
+  /// A vital sign that has a value at least this often is considered continuous, and is expected
+  /// throughout the recording.
   private static final double CONTINUOUS_SECONDS = 300;
 
   private final Attention attention;
@@ -74,8 +76,8 @@ final class SignChecks {
     judgeCharted();
   }
 
-  /// Names the longest gap, with all signs that have it. It ranks before their shares of gaps,
-  /// because it says when.
+  /// Reports the longest gap, together with all vital signs that share it. It ranks above the
+  /// coverage percentages, because it says when the data is missing.
   private void judgeGaps() {
     Map<Report.Stretch, List<String>> names = new LinkedHashMap<>();
     person
@@ -112,9 +114,10 @@ final class SignChecks {
                     + attention.words.quote(cell)));
   }
 
-  /// Monitors write columns for sensors that are not in use, but these signs are always expected.
+  /// Reports an essential vital sign whose columns are empty. Monitors export columns for unused
+  /// sensors too, but these signs are always expected.
   ///
-  /// @param names of signs that stand in for each other
+  /// @param names signs that can substitute for each other
   private void judgeAbsence(List<String> names) {
     List<Map.Entry<String, Report.Sign>> signs =
         person.signs().entrySet().stream().filter(one -> names.contains(one.getKey())).toList();
@@ -173,7 +176,8 @@ final class SignChecks {
             : "");
   }
 
-  /// The sum is named only if it is worse than what the signs show one by one.
+  /// Reports the combined NEWS2 points of several vital signs, but only if they are more severe
+  /// than any existing finding.
   private void judgeTogether(Report.Together found) {
     if (!attention.has(found.severity())) {
       boolean timed =
@@ -207,7 +211,8 @@ final class SignChecks {
                 Optional.of(most.first())));
   }
 
-  /// A rate of 20 is severe, so the word for a rate of 0 is severe too.
+  /// Reports an alarm word found in a cell. A heart rate of 20 is severe, so a word that means a
+  /// rate of 0 is severe too.
   private void findWord(String subject, String sign, Report.Quote word) {
     attention.find(
         ChartedTexts.namesArrest(word.text()) ? Severity.SEVERE : Severity.MODERATE,
@@ -220,7 +225,8 @@ final class SignChecks {
         Optional.of(word.first()));
   }
 
-  /// The falls of a recording under an hour count as those of a whole hour.
+  /// Reports frequent desaturations. In a recording shorter than an hour, the count is not
+  /// extrapolated to a full hour for comparison with the thresholds.
   private void judgeFalls(String name, Burden burden) {
     double part = Math.min(1, burden.seconds() / HOUR_SECONDS);
     double byThree = burden.desaturations3PerHour().orElse(0.0);
@@ -303,7 +309,8 @@ final class SignChecks {
     }
   }
 
-  /// Sleep and exercise give points too, so outside a ward only complete rounds are scored.
+  /// Whether NEWS2 applies. Sleep and exercise also score points, so outside a ward at least one
+  /// complete round of observations is required.
   private boolean isScored(Report.Scores scores) {
     return attention.setting == Template.Setting.WARD || scores.complete() > 0;
   }

@@ -44,7 +44,7 @@ public final class Summaries {
         persons);
   }
 
-  /// The figures of a person, or without one those of a recording that has only waveforms.
+  /// Summarizes one person or, if `person` is empty, a recording that has only waveforms.
   private static PersonSummary of(Report report, Optional<Report.Person> person, boolean stale) {
     DoubleSummaryStatistics charted = new DoubleSummaryStatistics();
     if (person.flatMap(Report.Person::seconds).isEmpty()) {
@@ -77,7 +77,7 @@ public final class Summaries {
         Optional.of(attention.assessment()));
   }
 
-  /// A recording whose job has left no report.
+  /// Returns the summary of a recording whose job failed without writing a report.
   public static RecordingSummary failed(String file, String failure) {
     return of(new Findings().report(file, "", Optional.of(failure), List.of()));
   }
@@ -93,7 +93,7 @@ public final class Summaries {
     return report.checks().orElse(0) < Report.CHECKS;
   }
 
-  /// The share of a person's time in which a sign has no gap.
+  /// The fraction of a person's recording time in which a vital sign has no gap.
   static double coverage(Report.Person person, Report.Sign sign) {
     return person
         .seconds()
@@ -102,7 +102,8 @@ public final class Summaries {
         .orElseGet(() -> keptShare(sign.values()));
   }
 
-  /// The mean over the ECG and the signs that have values. Without any, that over all channels.
+  /// Returns the mean coverage of the ECG and of the vital signs that have values. A recording with
+  /// neither an ECG nor a person uses the mean over all channels.
   private static Optional<Double> coverage(Report report, Optional<Report.Person> person) {
     DoubleSummaryStatistics shares = new DoubleSummaryStatistics();
     report.ecg().flatMap(EcgSummary::quality).ifPresent(ecg -> shares.accept(ecg.usableShare()));
@@ -214,7 +215,7 @@ public final class Summaries {
     return Math.abs(value) < 1e9 ? Math.rint(value * 1e6) / 1e6 : value;
   }
 
-  /// The figures of a sign that are present, in order.
+  /// Collects the statistics of a vital sign in order, omitting absent ones.
   private static final class Figures {
     private final Map<String, Double> byName = new LinkedHashMap<>();
 

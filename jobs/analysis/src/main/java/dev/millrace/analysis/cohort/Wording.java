@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Writes the times and numbers of one recording as findings have them.
+/// Formats the times and numbers of one recording for the text of findings.
 public final class Wording {
   private static final Pattern CLOCK =
       Pattern.compile("(?:(\\d{4}-\\d\\d-\\d\\d)T)?(\\d\\d:\\d\\d).*");
@@ -21,7 +21,7 @@ public final class Wording {
   private final RecordingClock clock;
   private final boolean withDate;
 
-  /// @param seconds the length of the recording. Over a day, times have their date
+  /// @param seconds the length of the recording. If it exceeds a day, times include their date
   public Wording(RecordingClock clock, double seconds) {
     this.clock = clock;
     this.withDate = seconds > DAY_SECONDS;
@@ -96,7 +96,7 @@ public final class Wording {
         + at(point);
   }
 
-  /// Names as in a sentence: `HR, RESP and SpO2`.
+  /// Joins names as in a sentence: `HR, RESP and SpO2`.
   static String list(List<String> names) {
     return names.size() == 1
         ? names.getFirst()
@@ -122,7 +122,7 @@ public final class Wording {
     return names.isEmpty() ? "" : label + ": " + String.join(", ", shortened(names)) + ". ";
   }
 
-  /// The first names, and the number of the others.
+  /// Truncates a long list of names, replacing the rest with their count.
   static List<String> shortened(List<String> names) {
     return names.size() <= MAX_NAMED
         ? names

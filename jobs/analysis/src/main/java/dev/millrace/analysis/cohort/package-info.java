@@ -1,6 +1,10 @@
-/// One table for many recordings: the main figures of each person, and which need a look.
+/// Summarizes many recordings in one table, with each person's main statistics and whether the
+/// result needs review. Start with `Summaries`.
 ///
-/// Everything here is derived from reports. `docs/analysis-cohort.md` describes the columns.
+/// `Summaries` reduces a report to one summary per person. `Attention` collects the findings of
+/// `SignChecks`, `EcgChecks` and `ScriptChecks`, and decides the outcome. `CohortTable` writes the
+/// summaries as `cohort.csv`. Everything here is derived from reports, never from the recordings
+/// themselves. `docs/analysis-cohort.md` describes the columns.
 @NullMarked
 package dev.millrace.analysis.cohort;
 

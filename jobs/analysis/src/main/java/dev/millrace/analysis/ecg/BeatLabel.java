@@ -1,14 +1,14 @@
 package dev.millrace.analysis.ecg;
 
-/// What the timing and the shape of a beat are like. A label is not a diagnosis.
+/// Classifies a beat by its timing and shape. A label is not a diagnosis.
 public enum BeatLabel {
   /// The beat is on time, and has the usual shape.
   NORMAL("N", 0),
   /// The beat is early, and has the usual shape.
   EARLY("S", 1),
-  /// The beat is early, and has another shape.
+  /// The beat is early, and has an unusual shape.
   EARLY_OTHER_SHAPE("V", 2),
-  /// The beat has another shape but is not early, or it is in noise or in a long fast run.
+  /// The beat has an unusual shape but is not early, or it occurs in noise or in a long fast run.
   OTHER("Q", 3);
 
   private final String symbol;

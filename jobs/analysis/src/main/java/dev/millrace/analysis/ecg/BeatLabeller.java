@@ -7,50 +7,55 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Labels beats by comparing each with the beats around it. It holds some hours of beats, and
-/// labels them together.
+/// Labels beats by comparing each with its neighbours. It buffers several hours of beats, and
+/// labels them in batches.
 final class BeatLabeller {
   private static final int HELD_BEATS = 24_000;
 
-  /// A beat is labelled with this many beats on each side.
+  /// The number of beats of context needed on each side to label a beat.
   private static final int MARGIN_BEATS = FastRuns.MAX_BEATS + 100;
 
   private static final int NEARBY = 8;
 
-  /// A beat is early if its interval falls by this multiple of the jitter, within two bounds.
+  /// A beat is early if its interval shortens by this multiple of the jitter, clamped between
+  /// `MIN_FALL` and `MAX_FALL`.
   private static final double TIMES_JITTER = 6;
 
   private static final double MIN_FALL = 0.1;
   private static final double MAX_FALL = 0.2;
 
-  /// A beat of another shape needs less evidence: this fall, or a pause after it.
+  /// A beat with an unusual shape needs less evidence to be early: an interval that shortens by
+  /// this fraction, or a pause after it.
   private static final double FALL_OF_OTHER_SHAPE = 0.05;
 
   private static final double PAUSE = 1.12;
 
-  /// Where the rhythm is irregular, a beat of another shape is early unless it comes this late.
+  /// In an irregular rhythm, a beat with an unusual shape counts as early unless its interval
+  /// reaches this multiple of the usual one.
   private static final double LATE = 1.1;
 
-  /// A beat has the usual P wave above the first correlation with it, and has none or another under
-  /// the second.
+  /// Thresholds for the correlation with the usual P wave. Above `SAME_P`, a beat has the usual P
+  /// wave. Below `OTHER_P`, its P wave is absent or different.
   private static final double SAME_P = 0.75;
 
   private static final double OTHER_P = 0.5;
 
-  /// With another P wave, this fall is enough.
+  /// A beat with a different P wave is early if its interval shortens by this fraction.
   private static final double FALL_WITH_OTHER_P = 0.07;
 
-  /// A beat with this deviation and no P wave is ventricular, also when it is hardly early.
+  /// A beat whose shape deviates this much and which has no P wave is ventricular, even if it is
+  /// barely early.
   private static final double CLEARLY_OTHER = 1.5;
 
   /// In an irregular rhythm the conducted beats vary in shape, up to this deviation.
   private static final double ABERRANT = 1.2;
 
-  /// After an early beat, one at this share of the usual interval is early too.
+  /// A beat that follows an early beat is also early if its interval is at most this fraction of
+  /// the usual one.
   private static final double STILL_EARLY = 0.87;
 
-  /// Two intervals within this multiple of the usual one have an extra beat between them. It does
-  /// not make the next one early.
+  /// If two intervals together are shorter than this multiple of the usual one, the beat between
+  /// them is an interpolated extra beat. It does not make the next beat early.
   private static final double INTERPOLATED = 1.25;
 
   /// The beats of a longer run are a rhythm of their own, and not early.
@@ -62,7 +67,7 @@ final class BeatLabeller {
   private final Consumer<Beat> next;
   private final List<Qrs> beats = new ArrayList<>();
 
-  /// The held beats before this one were passed on.
+  /// The index of the first buffered beat that has not been passed on yet.
   private int first;
 
   private BeatLabel previous = BeatLabel.OTHER;
@@ -87,7 +92,7 @@ final class BeatLabeller {
     new Series().pass(beats.size());
   }
 
-  /// What is derived from the held beats.
+  /// The statistics derived from the buffered beats, which are used to label one batch.
   private final class Series {
     private final double[] intervals = beats.stream().mapToDouble(Qrs::intervalSeconds).toArray();
     private final int[] runs = FastRuns.lengths(intervals);
@@ -125,7 +130,8 @@ final class BeatLabeller {
       }
     }
 
-    /// Medians of the means of two successive intervals, which an early beat and its pause keep.
+    /// Returns the usual interval around each beat, as a running median of the means of two
+    /// successive intervals. An early beat and its compensatory pause leave that mean unchanged.
     private double[] usualIntervals() {
       double[] means = new double[intervals.length];
       Arrays.setAll(
@@ -154,7 +160,7 @@ final class BeatLabeller {
 
     private boolean isEarlyOfOtherShape(int i, Beat.Kind kind) {
       Qrs beat = beats.get(i);
-      // A beat that follows its P wave nearly on time is a fusion, or is conducted in another way.
+      // A beat that follows its P wave almost on time is a fusion beat, or is conducted aberrantly.
       if ((beat.atrialLikeness() > SAME_P && at(i) > (1 - MIN_FALL) * usual[i] && runs[i] == 0)
           || (kind == Beat.Kind.IRREGULAR
               && beat.deviation() < (at(i) > (1 - MIN_FALL) * usual[i] ? CLEARLY_OTHER : ABERRANT)
@@ -177,7 +183,8 @@ final class BeatLabeller {
               && (kind == Beat.Kind.IRREGULAR || at(i + 1) >= PAUSE * at(i)));
     }
 
-    /// Breathing shortens the intervals too, but gradually, and without a pause afterward.
+    /// Whether a beat with the usual shape is early. Breathing also shortens the intervals, but
+    /// gradually and without a pause afterward.
     private boolean isEarly(int i) {
       double fall = TIMES_JITTER * regularity.jitter(i);
       double share = 1 - (fall < MAX_FALL ? Math.max(MIN_FALL, fall) : MAX_FALL);

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Counts the time that can't be used, and passes the beats on so that no interval crosses a
-/// stretch without a signal.
+/// Tracks the parts of an ECG that are unusable. It forwards the beats, and ensures that no RR
+/// interval spans a stretch without a signal.
 final class Coverage implements QrsFinder.Listener {
   /// A longer time without a beat is a stretch without a signal, and not an RR interval.
   static final double LONGEST_INTERVAL_SECONDS = 4;
@@ -34,13 +34,14 @@ final class Coverage implements QrsFinder.Listener {
 
   private boolean afterBeat;
 
-  /// The time of the last beat, or else from which on one could have been seen.
+  /// The start of the current pause: the time of the last beat, or the time from which a beat could
+  /// have been detected.
   private double pauseStart;
 
   private boolean pauseFollowsBeat;
   private boolean flat;
 
-  /// Takes the times between two beats that have samples, but are not RR intervals.
+  /// Receives periods without beats that do have samples, but are not counted as RR intervals.
   interface Pauses {
     void add(double fromSeconds, double seconds);
   }

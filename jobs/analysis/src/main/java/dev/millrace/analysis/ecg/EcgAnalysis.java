@@ -16,7 +16,7 @@ public final class EcgAnalysis {
   /// The channel of the chart that has a value at each beat: its label's [BeatLabel#number].
   public static final String BEATS = "ECG beats";
 
-  /// The channel of the chart that has the rate of each RR interval.
+  /// The channel of the chart that shows the instantaneous heart rate of each RR interval.
   public static final String RATE = "ECG heart rate";
 
   public static final double MIN_HERTZ = 50;
@@ -28,9 +28,9 @@ public final class EcgAnalysis {
   private final RhythmResults results;
   private final QrsFinder finder;
 
-  /// @param leads their names. Beats are searched in the first 12
-  /// @param clock writes a number of seconds after sample 0 as a time of the recording
-  /// @throws BadRecording if beats can't be found at this rate of samples
+  /// @param leads the names of the leads. Only the first 12 are searched for beats
+  /// @param clock formats seconds since sample 0 as a time in the recording
+  /// @throws BadRecording if beats can't be detected at this sampling rate
   public EcgAnalysis(
       List<String> leads,
       double hertz,

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Knows an ECG by its samples, for a channel whose name says nothing.
+/// Recognizes an ECG from its samples, for a channel whose name is uninformative.
 public final class EcgProbe {
   private static final int MIN_BEATS = 3;
   private static final double LOWEST_RATE = 30;
@@ -14,15 +14,15 @@ public final class EcgProbe {
   private static final double MIN_SHARE = 0.6;
   private static final double PEAK_SECONDS = 0.06;
 
-  /// A train of trigger pulses has fewer different values.
+  /// The minimum number of distinct sample values, which rules out a train of trigger pulses.
   private static final int MIN_VALUES = 5;
 
   private EcgProbe() {}
 
-  /// Whether narrow peaks of one shape recur at the rate of a heart. The waves of a pulse are too
-  /// wide, and so are the beats of some true ECGs.
+  /// Whether narrow peaks of a consistent shape recur at a plausible heart rate. Pulse waves are
+  /// too wide to pass this test, and so are the beats of some real ECGs.
   ///
-  /// @param samples those of some seconds
+  /// @param samples several seconds of the signal
   public static boolean looksLikeEcg(double[] samples, double hertz) {
     if (!(hertz >= EcgAnalysis.MIN_HERTZ)
         || Arrays.stream(samples).distinct().limit(MIN_VALUES).count() < MIN_VALUES) {
@@ -44,7 +44,8 @@ public final class EcgProbe {
         && beats.size() <= HIGHEST_RATE * minutes;
   }
 
-  /// Whether the signal comes back after a beat, which it does not after a step.
+  /// Whether the signal returns to its baseline after a beat, which distinguishes a peak from a
+  /// step.
   private static boolean isPeak(double[] samples, double hertz, double seconds) {
     double rise = at(samples, hertz, seconds) - at(samples, hertz, seconds - PEAK_SECONDS);
     double fall = at(samples, hertz, seconds) - at(samples, hertz, seconds + PEAK_SECONDS);

@@ -6,24 +6,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Says in words why the figures of an ECG may be wrong. The part of a warning before its colon can
-/// stand alone.
+/// Generates warnings that explain why the statistics of an ECG may be wrong. The part of each
+/// warning before its colon makes sense on its own.
 public final class EcgWarnings {
   private static final double MIN_USABLE = 0.97;
   private static final double MAX_LEFT_OUT = 0.2;
 
-  /// A smaller share of irregular or paced beats is only left out.
+  /// Below this fraction, irregular or paced beats are excluded without a warning.
   private static final double NOTABLE = 0.03;
 
-  /// Outside these rates, a wrong rate of samples or a wrong count is likely.
+  /// A mean heart rate outside these bounds suggests a wrong sampling rate or miscounted beats.
   private static final double LOWEST_RATE = 42;
 
   private static final double HIGHEST_RATE = 220;
 
   private EcgWarnings() {}
 
-  /// Whether a warning only puts the figures of this ECG into words. Reports up to release 0.6.0
-  /// have no codes, and depend on this. Before you reword a warning, keep its old text for them.
+  /// Whether a warning merely restates the statistics of this ECG. Reports up to release 0.6.0 have
+  /// no warning codes and rely on this text comparison, so if you reword a warning, keep
+  /// recognizing its old text.
   public static boolean describes(EcgSummary ecg, String warning) {
     return ecg.quality().isPresent()
         && (of(ecg, true).contains(warning) || of(ecg, false).contains(warning));
@@ -83,7 +84,9 @@ public final class EcgWarnings {
     return warnings;
   }
 
-  /// No figure shows this doubt, so the warning is an obstacle to a judgement.
+  /// Returns a warning if many waves were classified as T waves but may be early beats. No
+  /// statistic reflects this uncertainty, so the warning counts as an obstacle to judging the
+  /// result.
   static Optional<String> ofDoubtfulWaves(long waves, EcgSummary ecg) {
     if (waves <= 0 || (double) waves < NOTABLE * (double) ecg.beats()) {
       return Optional.empty();

@@ -4,23 +4,25 @@ import dev.millrace.analysis.qrs.Medians;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
-/// Finds runs of fast beats. Within a run the fast interval is the usual one, so no beat of it is
-/// early by comparison with its neighbours. A run begins or ends suddenly, and its other end takes
-/// a few beats at most; effort and breathing change the rate gradually.
+/// Finds runs of fast beats. Within a run, the short interval is the usual one, so none of its
+/// beats looks early compared with its neighbours. One end of a run must be sudden, and the other
+/// may take a few beats at most. In contrast, exercise and breathing change the rate gradually.
 final class FastRuns {
-  /// A faster rhythm of more beats is the usual one, unless it starts at full speed.
+  /// A fast rhythm that lasts for more beats than this is considered the usual rhythm, unless it
+  /// starts at full speed.
   static final int MAX_BEATS = 2000;
 
-  /// The intervals of a run have at most this share of those before it.
+  /// The intervals in a run are at most this fraction of the intervals before it.
   private static final double FAST = 0.8;
 
-  /// At both ends of a run, the interval changes by this factor from one beat to the next.
+  /// The factor by which the interval must change from one beat to the next for the start or end of
+  /// a run to be sudden.
   private static final double SUDDEN = 1.22;
 
   private static final int BEFORE = 7;
 
-  /// A run of more beats must have more than 100 a minute. Otherwise the slow rhythm beside it may
-  /// be the exception, as when every second beat is blocked.
+  /// A run of more than this many beats must exceed 100 beats per minute. Otherwise, the adjacent
+  /// slow rhythm may be the abnormal one, as when every second beat is blocked.
   private static final int SHORT_RUN = 5;
 
   private static final double SLOWEST_SECONDS = 0.6;
@@ -34,8 +36,9 @@ final class FastRuns {
   private static final int MAX_SALVO_BEATS = 20;
   private static final int MIN_SALVOS = 3;
 
-  /// A run that warms up or cools down has at most this share of the usual interval, and its
-  /// gradual end reaches the second share within this many beats.
+  /// Limits for a run that speeds up or slows down gradually. Its intervals must be below
+  /// `CLEARLY_FAST` times the usual one, and must return to `RECOVERED` times the usual one within
+  /// `MAX_RAMP_BEATS` beats.
   private static final double CLEARLY_FAST = 0.75;
 
   private static final double RECOVERED = 0.94;
@@ -52,13 +55,13 @@ final class FastRuns {
     this.lengths = new int[intervals.length];
   }
 
-  /// Returns, for each beat, the number of beats in its run, or 0.
+  /// Returns, for each beat, the number of beats in its run, or 0 if it is not in a run.
   ///
-  /// @param intervals the one before each beat, or NaN
+  /// @param intervals the RR interval before each beat, or NaN
   static int[] lengths(double[] intervals) {
     FastRuns runs = new FastRuns(intervals);
     runs.findRuns(true);
-    // Backward in time, a run that warms up is one that cools down.
+    // Search backward too, so that a gradual onset is found as a gradual end.
     FastRuns backward =
         new FastRuns(
             IntStream.range(0, intervals.length)
@@ -96,7 +99,7 @@ final class FastRuns {
           Arrays.fill(lengths, start, end, end - start);
         }
       } else {
-        // The mean of two is the same with and without an early beat.
+        // Use the mean of two intervals, which an early beat and its pause don't change.
         before[taken++ % BEFORE] = (intervals[start - 1] + intervals[start]) / 2;
       }
       start = end + 1;
@@ -138,8 +141,8 @@ final class FastRuns {
             < Math.min(PAROXYSMAL_SECONDS, CLEARLY_FAST * usual);
   }
 
-  /// The first beat from `from` on at which the usual rhythm is back, or `start` if that takes
-  /// long.
+  /// Returns the first beat at or after `from` at which the usual rhythm has returned, or `start`
+  /// if that takes too long.
   private int endOfRamp(int start, int from, double usual) {
     for (int end = from; end < Math.min(intervals.length, from + MAX_RAMP_BEATS); end++) {
       if (intervals[end] >= RECOVERED * usual) {

@@ -4,12 +4,12 @@ import dev.millrace.analysis.qrs.Medians;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
-/// Finds atrial fibrillation in RR intervals, by the method of Petrėnas, Marozas and Sörnmo
+/// Detects atrial fibrillation in RR intervals, using the method of Petrėnas, Marozas and Sörnmo
 /// (Computers in Biology and Medicine 65, 2015). See `docs/design/analysis.md`.
 ///
-/// Its measure is the share of differing pairs among eight intervals, divided by the mean interval.
-/// A median filter removes single early beats first. A bigeminy passes that filter, and is known by
-/// keeping its sum.
+/// The measure is the fraction of pairs that differ among eight intervals, divided by the mean
+/// interval. A median filter first removes isolated early beats. Bigeminy survives that filter, but
+/// is recognized because filtering does not change the sum of its intervals.
 final class FibrillationDetector {
   private static final int WINDOW = 8;
   private static final int PAIRS = WINDOW * (WINDOW - 1) / 2;
@@ -20,9 +20,9 @@ final class FibrillationDetector {
 
   private FibrillationDetector() {}
 
-  /// Returns, for each beat, whether it is in a fibrillation.
+  /// Returns, for each beat, whether it is in atrial fibrillation.
   ///
-  /// @param intervals the one before each beat, or NaN
+  /// @param intervals the RR interval before each beat, or NaN
   static boolean[] detect(double[] intervals) {
     boolean[] found = new boolean[intervals.length];
     int[] beats = IntStream.range(0, intervals.length).filter(i -> intervals[i] > 0).toArray();

@@ -2,7 +2,7 @@ package dev.millrace.analysis.ecg;
 
 import java.util.Optional;
 
-/// Numbers as the report shows them.
+/// Rounds numbers for the report.
 final class Figures {
   private Figures() {}
 

@@ -21,7 +21,7 @@ final class HeartRate {
   private double lastInterval = Double.NaN;
   private long nextSecond = Long.MIN_VALUE;
 
-  /// The seconds since the last gap.
+  /// The number of seconds since the last gap.
   private long count;
 
   HeartRate(Template template, DoubleFunction<String> clock) {

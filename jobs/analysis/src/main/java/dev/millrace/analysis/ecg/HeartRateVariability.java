@@ -5,10 +5,11 @@ import static dev.millrace.analysis.ecg.Figures.figure;
 import dev.millrace.analysis.report.EcgSummary;
 import java.util.Optional;
 
-/// Sums up NN intervals into the measures of the Task Force of 1996, and those of the Poincaré
-/// plot. Two NN intervals are a pair only if they share a beat.
+/// Computes heart rate variability from NN (normal-to-normal) intervals: the measures of the 1996
+/// Task Force, and those of the Poincaré plot. Two NN intervals count as successive only if they
+/// share a beat.
 final class HeartRateVariability {
-  /// An interval that exceeds 50 ms by more than an error of rounding.
+  /// The threshold for pNN50, which is 50 ms plus a margin for rounding errors.
   private static final double OVER_50_MILLIS = 50.000001;
 
   private final Deviation intervals = new Deviation();

@@ -13,7 +13,8 @@ import java.util.function.DoubleFunction;
 public final class IntervalAnalysis {
   private static final double SHORTEST_SECONDS = 0.2;
 
-  /// A longer value is a code, and moves no clock. So are these milliseconds.
+  /// Values longer than this, and the millisecond values in `CODES`, are device codes instead of
+  /// intervals. They do not advance the time.
   private static final double LONGEST_SECONDS = 900;
 
   private static final Set<Double> CODES = Set.of(65_535.0, 99_999.0);
@@ -33,7 +34,7 @@ public final class IntervalAnalysis {
   private boolean broken = true;
   private boolean wholeSeconds = true;
 
-  /// @param clock writes a number of seconds after second 0 as a time of the recording
+  /// @param clock formats seconds since the start as a time in the recording
   public IntervalAnalysis(
       String name,
       DoubleFunction<String> clock,
@@ -44,8 +45,8 @@ public final class IntervalAnalysis {
     this.results = new RhythmResults(List.of(name), 0, clock, template, output, findings);
   }
 
-  /// Adds an interval that begins where the last one ends. NaN, or a value that no heart has,
-  /// breaks the series.
+  /// Adds an interval that begins where the previous one ends. NaN or a physiologically impossible
+  /// value breaks the series.
   public void add(double millis) throws IOException {
     double interval = CODES.contains(millis) ? Double.NaN : millis / 1000;
     if (!(interval >= SHORTEST_SECONDS && interval <= LONGEST_SECONDS)) {

@@ -14,10 +14,12 @@ final class IntervalPattern {
   /// A pattern must also show in this smaller window, so that it can't hide a brief episode.
   private static final int NARROW_REACH = 20;
 
-  /// The ratio of lag 2 to lag 1 that a long fibrillation stays under.
+  /// The ratio of lag 2 to lag 1 above which intervals are considered smooth. Sustained
+  /// fibrillation stays below it.
   private static final double SMOOTH_RATIO = 1.1;
 
-  /// The ratio of the best lag to the mean of all lags that a long fibrillation stays over.
+  /// The ratio of the best lag to the mean of all lags below which intervals are considered
+  /// periodic. Sustained fibrillation stays above it.
   private static final double PERIODIC_RATIO = 0.89;
 
   /// Divided by the square root of the number of intervals, this is the margin for chance.
@@ -29,8 +31,9 @@ final class IntervalPattern {
   /// The cumulative number of differences that are in those sums, indexed by lag.
   private final int[][] counts;
 
-  /// @param intervals the one before each beat, or NaN to leave it out
-  /// @param premature the intervals that are left out, but keep their place in the breathing cycle
+  /// @param intervals the RR interval before each beat, or NaN to exclude it
+  /// @param premature marks the intervals that are excluded but keep their place in the breathing
+  ///   cycle
   IntervalPattern(double[] intervals, boolean[] premature) {
     this.sums = new double[MAX_LAG + 1][intervals.length + 1];
     this.counts = new int[MAX_LAG + 1][intervals.length + 1];
@@ -87,7 +90,8 @@ final class IntervalPattern {
     return (sums[lag][end] - sums[lag][from]) / (counts[lag][end] - counts[lag][from]);
   }
 
-  /// A window that would cross an end of the series is moved inside it.
+  /// Returns the end of the window around a beat. A window that would cross either end of the
+  /// series is shifted inside it.
   private int end(int beat, int reach) {
     return Math.min(counts[1].length - 1, Math.max(beat, reach) + reach);
   }

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/// Knows a lead of an ECG by the words of its name.
+/// Recognizes ECG leads by the words in their channel names.
 public final class LeadNames {
   private static final Pattern ECG = Pattern.compile(".*e[ck]g.*|ele[ck]tro[ck]ardiogra.*");
   private static final Pattern LEAD =
       Pattern.compile(
           "(?:lead|ml|d)?(?:i{1,3}|av[rlf]|m?v\\d?r?|v[xyz]|mcl\\d?|c[cms]\\d)|lead\\d*");
 
-  /// Words that makers put beside the name of a lead.
+  /// Words that manufacturers add to the name of a lead, and that are ignored.
   private static final Pattern FILLER =
       Pattern.compile(
           "ml|mod|modified|ch|channel|signal|wave|waveform|raw|filtered|ableitung|[muµμ]v|\\d+");

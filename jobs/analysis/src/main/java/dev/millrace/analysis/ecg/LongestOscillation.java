@@ -16,13 +16,13 @@ import java.util.function.DoubleFunction;
 final class LongestOscillation {
   private static final double FASTEST_SECONDS = 0.33;
 
-  /// A stretch that is never even counts from this length, if it has a time without beats and so
-  /// many odd ones.
+  /// A stretch without any regular oscillation still counts if it lasts this long, includes a
+  /// period without beats, and has at least `MIN_ODD_BEATS` abnormal beats.
   private static final double UNEVEN_SECONDS = 15;
 
   private static final int MIN_ODD_BEATS = 12;
 
-  /// So many ordinary beats in a row end it. A beat in noise counts as a half.
+  /// This many consecutive ordinary beats end an episode. A beat in noise counts as half a beat.
   private static final int ORDINARY_BEATS = 5;
 
   private double ordinary = ORDINARY_BEATS;

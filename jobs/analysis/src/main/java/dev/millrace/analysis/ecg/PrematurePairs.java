@@ -22,23 +22,24 @@ final class PrematurePairs {
   /// The mean of a pair may differ from the usual interval by this share, because of breathing.
   private static final double TOLERANCE = 0.2;
 
-  /// A pair needs the higher contrast, unless it is one of several within some beats.
+  /// A pair must exceed `CLEAR_CONTRAST`. `MIN_CONTRAST` is enough if there are `FREQUENT` such
+  /// pairs within `FREQUENT_BEATS` beats.
   private static final double MIN_CONTRAST = 4;
 
   private static final double CLEAR_CONTRAST = 7;
   private static final int FREQUENT = 4;
   private static final int FREQUENT_BEATS = 80;
 
-  /// @param index that of the short interval
+  /// @param index the index of the short interval
   /// @param contrast the difference between the two intervals, as a multiple of the median
-  ///   difference between successive other intervals
+  ///   difference between other successive intervals
   private record Pair(int index, double contrast) {}
 
   private PrematurePairs() {}
 
-  /// Returns, for each interval, whether it is the short or the long one of a pair.
+  /// Returns, for each interval, whether it is the short or the long interval of a pair.
   ///
-  /// @param intervals the one before each beat, or NaN
+  /// @param intervals the RR interval before each beat, or NaN
   static boolean[] find(double[] intervals) {
     boolean[] paired = candidates(intervals);
     int[] others =
@@ -75,7 +76,8 @@ final class PrematurePairs {
             pairs.get(first + FREQUENT - 1).index - pairs.get(first).index <= FREQUENT_BEATS);
   }
 
-  /// At either end of a fibrillation, the scatter is high on one side only.
+  /// Returns the higher scatter of the two sides of an interval, because at the start or end of a
+  /// fibrillation it is high on one side only.
   private static double highestNear(double[] scatter, int index) {
     return Math.max(
         scatter[Math.max(0, index - SCATTER_REACH)],

@@ -15,7 +15,8 @@ final class Regularity {
   private static final int LAGS = 3;
   private static final int REACH = 20;
 
-  /// A stretch is irregular if it reaches this jitter, or the lower one without steady P waves.
+  /// A stretch is irregular if its jitter reaches `JITTER`, or the lower `JITTER_WITHOUT_P` when it
+  /// has no steady P waves.
   private static final double JITTER = 0.07;
 
   private static final double JITTER_WITHOUT_P = 0.042;
@@ -26,13 +27,14 @@ final class Regularity {
 
   private static final double STEADY_P = 0.9;
 
-  /// The share of a stretch that must reach the limit.
+  /// The fraction of a stretch that must reach the jitter limit.
   private static final double MIN_SHARE = 0.3;
 
-  /// An interval of this multiple of the median is a pause, and has no jitter.
+  /// An interval of at least this multiple of the median is a pause, and is excluded from the
+  /// jitter.
   private static final double PAUSE = 1.9;
 
-  /// Wide beats follow a timer if their intervals stay this close to one value.
+  /// Wide beats are considered paced if their intervals stay this close to a constant.
   private static final double TIMER_SECONDS = 0.002;
 
   private static final int PACED_REACH = 4;
@@ -63,8 +65,8 @@ final class Regularity {
   private final boolean[] fibrillating;
   private final double[] paced;
 
-  /// @param intervals those of the beats
-  /// @param runs from [FastRuns#lengths]
+  /// @param intervals the RR interval before each beat
+  /// @param runs the result of [FastRuns#lengths]
   Regularity(List<Qrs> beats, double[] intervals, int[] runs) {
     this.beats = beats;
     this.medians = Medians.around(intervals, REACH);
@@ -169,7 +171,8 @@ final class Regularity {
     return jitters;
   }
 
-  /// Returns, for each beat, the median of the values that the plain intervals around it have.
+  /// Returns, for each beat, the median of `values` over the nearby plain intervals. A plain
+  /// interval is between two beats of the usual shape, and is not premature, noisy or a pause.
   private double[] around(int[] plain, double[] values) {
     double[] ofPlain = Medians.around(values, REACH);
     double[] ofAll = new double[beats.size()];
@@ -189,7 +192,8 @@ final class Regularity {
         reached += jitter[i] > limit(i, WITHOUT_P) ? 1 : 0;
       } else {
         if (reached > MIN_SHARE * (i - from)) {
-          // A median rises only when most of its range lies in the stretch.
+          // Widen the stretch, because a running median rises only once most of its window is
+          // inside it.
           Arrays.fill(
               found, Math.max(0, from - REACH / 2), Math.min(found.length, i + REACH / 2), true);
         }
@@ -214,7 +218,7 @@ final class Regularity {
             plain, IntStream.range(0, plain.length).mapToDouble(i -> inPlain[i] ? 1 : 0).toArray());
     double[] patterns = new double[found.length];
     Arrays.setAll(patterns, i -> hasPattern(i) ? 1 : found[i] ? 0 : Double.NaN);
-    // A long fibrillation has brief patterns by chance.
+    // Require a lasting pattern, because a long fibrillation has brief ones by chance.
     double[] lastingPatterns = Medians.around(patterns, 4 * REACH);
     double[] lastingJitter = Medians.around(jitter, 2 * REACH);
     for (int i = 0; i < found.length; i++) {
@@ -230,7 +234,8 @@ final class Regularity {
     return found;
   }
 
-  /// Among frequent ventricular beats, the few plain intervals are far apart, and look random.
+  /// Whether most intervals around a beat are plain. Among frequent ventricular beats, the few
+  /// plain intervals are far apart and look random.
   private boolean isMostlyPlain(int beat) {
     int from = Math.max(1, beat - 2 * REACH);
     int to = Math.min(beats.size(), beat + 2 * REACH);
@@ -238,7 +243,8 @@ final class Regularity {
         >= MIN_PLAIN_SHARE * (to - from);
   }
 
-  /// No beat within an episode of fibrillation is early, even if its jitter is low.
+  /// Marks whole episodes of fibrillation as irregular, so that none of their beats counts as early
+  /// even where the jitter is low.
   private void markEpisodesIrregular() {
     int from = 0;
     for (int i = 0; i <= fibrillating.length; i++) {
@@ -253,7 +259,8 @@ final class Regularity {
     }
   }
 
-  /// A fast run may be too short to move the medians around it.
+  /// Checks a fast run for irregularity on its own, because it may be too short to affect the
+  /// surrounding medians.
   private void judgeRun(int from, int to, double[] intervals) {
     int[] plain = IntStream.range(from, to).filter(this::endsPlainInterval).toArray();
     if (Medians.of(jitters(plain, intervals)) > JITTER_WITHOUT_P) {

@@ -5,10 +5,10 @@ import java.util.DoubleSummaryStatistics;
 import java.util.EnumMap;
 import java.util.Map;
 
-/// The figures of a series of beats: of a whole recording, or of one window.
+/// Accumulates the statistics of a series of beats, either for a whole recording or for one window.
 ///
-/// Irregular and paced stretches are not part of the variability. When they are most of the series,
-/// the rest does not describe it, so the variability is that of all stretches.
+/// Irregular and paced stretches are normally excluded from the heart rate variability. If they
+/// make up most of the series, the remainder is not representative, so all stretches are included.
 final class Rhythm {
   private static final int RUN_BEATS = 3;
 
@@ -76,7 +76,7 @@ final class Rhythm {
     return millis;
   }
 
-  /// Beats a minute, or NaN.
+  /// The mean heart rate in beats per minute, or NaN.
   double meanRate() {
     return 60_000.0 * millis.getCount() / millis.getSum();
   }

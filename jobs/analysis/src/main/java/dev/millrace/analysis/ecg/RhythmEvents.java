@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 final class RhythmEvents {
   private static final int RUN_BEATS = 3;
 
-  /// A ventricular run of this many beats goes on across a few fast beats with another label, which
-  /// are fusion beats or noise.
+  /// Once a ventricular run has this many beats, it continues across a few fast beats with a
+  /// different label, which are fusion beats or noise.
   private static final int ESTABLISHED_BEATS = 15;
 
   private static final int MAX_BRIDGED_BEATS = 4;
@@ -35,7 +35,7 @@ final class RhythmEvents {
   private double pauseSeconds = Double.NaN;
   private double pauseStart;
 
-  /// @param clock writes the seconds of a beat as a time of the recording
+  /// @param clock formats the seconds of a beat as a time in the recording
   RhythmEvents(DoubleFunction<String> clock) {
     this.clock = clock;
   }
@@ -52,8 +52,8 @@ final class RhythmEvents {
     ventricular.add(beat, beat.label() == BeatLabel.EARLY_OTHER_SHAPE);
   }
 
-  /// Adds a time between two beats. Those that are too long for an interval are the caller's to
-  /// add.
+  /// Records the time between two beats as a possible pause. The caller must report periods that
+  /// are too long to be RR intervals.
   void addPause(double fromSeconds, double seconds) {
     pauses += seconds >= EcgSummary.Events.PAUSE_SECONDS ? 1 : 0;
     if (!(seconds <= pauseSeconds)) {
@@ -62,7 +62,8 @@ final class RhythmEvents {
     }
   }
 
-  /// @param meanRate stands in for the extreme rates of a series that is too short for them
+  /// @param meanRate used in place of the lowest and highest rates if the series is too short to
+  ///   have them
   EcgSummary.Events finish(double meanRate, double seconds) {
     Optional<Report.Point> whole = point(meanRate, seconds / 2);
     return new EcgSummary.Events(
@@ -83,7 +84,7 @@ final class RhythmEvents {
         .map(known -> new Report.Point(known, round(seconds), clock.apply(round(seconds))));
   }
 
-  /// The extremes of the rate in a moving window that has neither noise nor a gap.
+  /// Tracks the lowest and highest heart rate over a sliding window that contains no noise or gaps.
   private static final class Rates {
     private final double windowSeconds;
     private final Deque<Double> times = new ArrayDeque<>();
@@ -124,7 +125,7 @@ final class RhythmEvents {
     return run.rate().value() > EcgSummary.Run.FAST_RATE;
   }
 
-  /// Keeps the worst run. A long, slow one must not hide a fast one.
+  /// Tracks runs and keeps the worst one. A long, slow run must not hide a fast one.
   private final class Runs {
     private final Comparator<EcgSummary.Run> order;
     private final int maxBridged;

@@ -40,7 +40,7 @@ final class RhythmResults {
   private final ChartWriter rate;
   private double lastSeconds = Double.NaN;
 
-  /// @param hertz 0 if the beats do not come from samples
+  /// @param hertz the sampling rate, or 0 if the beats do not come from a sampled signal
   RhythmResults(
       List<String> leads,
       double hertz,
@@ -66,12 +66,13 @@ final class RhythmResults {
     this.rate = new ChartWriter(output, findings.chartFile());
   }
 
-  /// Takes the beats. Call [#flush] from time to time.
+  /// Returns the listener that receives the detected beats. The caller must call [#flush]
+  /// regularly.
   QrsFinder.Listener listener() {
     return coverage;
   }
 
-  /// Writes the beats that have their labels.
+  /// Writes the beats that have been labelled so far.
   void flush() throws IOException {
     if (!labelled.isEmpty()) {
       for (Beat beat : labelled) {

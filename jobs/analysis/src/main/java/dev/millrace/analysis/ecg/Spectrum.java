@@ -1,7 +1,7 @@
 package dev.millrace.analysis.ecg;
 
-/// The power of NN intervals in two bands of frequency, in ms². It is the mean of Lomb
-/// periodograms, which need no values in place of the intervals that are left out.
+/// Computes the spectral power of NN intervals in the low and high frequency bands, in ms². It
+/// averages Lomb periodograms, which need no interpolation for excluded intervals.
 final class Spectrum {
   private static final double WINDOW_SECONDS = 300;
   private static final double SHORTEST_WINDOW_SECONDS = 120;
@@ -9,14 +9,15 @@ final class Spectrum {
   /// The NN intervals must fill this share of a window.
   private static final double MIN_COVERAGE = 0.8;
 
-  /// The spectrum is taken in the middle of bins of this width. The bands end at these bins.
+  /// The width of a frequency bin. The spectrum is evaluated at the centre of each bin, and the
+  /// following constants are the bins at which the bands begin and end.
   private static final double BIN_HERTZ = 0.002;
 
   private static final int LF_BIN = 20;
   private static final int HF_BIN = 75;
   private static final int END_BIN = 200;
 
-  // Intervals of 200 ms fill a window.
+  // Large enough for a window of 200 ms intervals.
   private final double[] windowSeconds = new double[(int) (WINDOW_SECONDS * 5 + 1)];
   private final double[] windowMillis = new double[windowSeconds.length];
   private int windowCount;
@@ -46,7 +47,8 @@ final class Spectrum {
     return hfSum / spectrumSeconds;
   }
 
-  /// Ends a periodogram, so that it spans no gap.
+  /// Ends the current window and adds its periodogram. This is also called at a gap, so that no
+  /// periodogram spans one.
   void endWindow() {
     int intervals = windowCount;
     windowCount = 0;
@@ -76,7 +78,7 @@ final class Spectrum {
       cos[i] = StrictMath.cos(step * (LF_BIN + 0.5));
       sin[i] = StrictMath.sin(step * (LF_BIN + 0.5));
     }
-    // Above half of the heart rate, the spectrum only mirrors itself.
+    // Stop at half the heart rate, above which the spectrum is only a mirror image.
     for (int bin = LF_BIN; bin < END_BIN && (bin + 1) * BIN_HERTZ < 500 / meanMillis; bin++) {
       double valueCos = 0;
       double valueSin = 0;

@@ -1,7 +1,10 @@
-/// The rhythm of an ECG or of a list of RR intervals: labels of beats, heart rate variability, and
-/// a judgement of how far they can be trusted.
+/// Analyses the rhythm of an ECG or of a list of RR intervals: it labels the beats, computes heart
+/// rate variability, and assesses how reliable these results are. Start with `EcgAnalysis`, or
+/// `IntervalAnalysis` for RR intervals.
 ///
-/// Beats pass `Coverage`, `BeatLabeller` and `Rhythm`, which are pure. Time is linear and memory is
+/// Detected beats pass through `Coverage`, which tracks unusable stretches, `BeatLabeller`, which
+/// classifies them, and `Rhythm`, which accumulates statistics. These three are pure, and
+/// `RhythmResults` connects them and writes the files. The running time is linear and memory use is
 /// bounded. `docs/design/analysis.md` describes the methods.
 @NullMarked
 package dev.millrace.analysis.ecg;

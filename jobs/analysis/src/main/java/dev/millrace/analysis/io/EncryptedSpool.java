@@ -11,9 +11,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Bytes that are written once, and then read any number of times. Not thread-safe.
+/// A temporary buffer that is written once and can then be read any number of times. Not
+/// thread-safe.
 ///
-/// Up to 64 KiB stay in memory. More go to an [EncryptedTempFile].
+/// Up to 64 KiB are kept in memory. Larger contents spill to an [EncryptedTempFile].
 public final class EncryptedSpool extends OutputStream {
   private static final int BUFFER_BYTES = 1 << 16;
 

@@ -7,14 +7,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
-/// Computes pieces of one task on the free slots of its worker, and passes their results on in
-/// order. Only the task's thread may call it.
+/// Runs parts of one task's work on the worker's free slots, and delivers their results in order.
+/// Only the task's thread may call it.
 ///
-/// The task's thread computes the pieces that no other has taken. A result is passed on when a
-/// fixed number of pieces follow it, so nothing depends on the number of slots, not even the point
-/// at which a failure is thrown.
+/// The task's thread runs any piece that no other thread has taken. A result is delivered once a
+/// fixed number of later pieces have been added. Nothing therefore depends on the number of slots,
+/// not even the point at which a failure is thrown.
 public final class OrderedWork<T> implements AutoCloseable {
-  /// Takes results, in the task's thread.
+  /// Receives results on the task's thread.
   public interface Sink<T> {
     void accept(T result) throws IOException;
   }
@@ -38,7 +38,7 @@ public final class OrderedWork<T> implements AutoCloseable {
     queue.add(pending.getLast(), depth == 1);
   }
 
-  /// Passes all results on.
+  /// Waits for all remaining pieces and delivers their results.
   public void finish() throws IOException {
     while (!pending.isEmpty()) {
       passOn();
@@ -59,7 +59,8 @@ public final class OrderedWork<T> implements AutoCloseable {
     sink.accept(piece.resultNow());
   }
 
-  /// Returns when no other thread uses what the pieces use.
+  /// Waits for all pending pieces, so that no other thread is still using their data when this
+  /// returns.
   @Override
   public void close() {
     pending.forEach(queue::complete);

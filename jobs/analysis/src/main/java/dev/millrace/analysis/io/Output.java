@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 /// The files of one recording's result. Any number of them can be written at the same time. They
 /// are published after the analysis has ended. Not thread-safe.
 public final class Output implements Closeable {
-  /// The most pieces of one kind that are under way at a time.
+  /// The maximum number of pieces that one parallel stream of work has in progress.
   private static final int PARALLEL_PIECES = 4;
 
   private final Runnable check;
@@ -30,10 +30,10 @@ public final class Output implements Closeable {
   private final Map<String, Long> cleanedRows = new LinkedHashMap<>();
   private final List<EncryptedSpool> spools = new ArrayList<>();
 
-  /// The place where the result is published. It takes one file at a time.
+  /// The destination to which the result is published. It accepts one file at a time.
   ///
-  /// @param beginFile begins the file that gets what is written to `stream`
-  /// @param discardFile takes that file back
+  /// @param beginFile starts a new file, which receives whatever is then written to `stream`
+  /// @param discardFile removes that file from the result
   public record Store(Consumer<String> beginFile, OutputStream stream, Runnable discardFile) {}
 
   /// @param check throws when the work is cancelled
@@ -43,12 +43,12 @@ public final class Output implements Closeable {
     this.queue = new WorkQueue(assistance);
   }
 
-  /// Work whose pieces do not depend on each other.
+  /// Returns a queue for pieces of work that are independent and may run in parallel.
   public <T> OrderedWork<T> inParallel(OrderedWork.Sink<T> sink) {
     return new OrderedWork<>(queue, PARALLEL_PIECES, sink);
   }
 
-  /// Work of which each piece begins after the one before has ended, while the task goes on.
+  /// Returns a queue whose pieces run one after another, concurrently with the task's own thread.
   public <T> OrderedWork<T> inSequence(OrderedWork.Sink<T> sink) {
     return new OrderedWork<>(queue, 1, sink);
   }
@@ -78,7 +78,7 @@ public final class Output implements Closeable {
     return store.get().stream();
   }
 
-  /// Withdraws all other files from the result, including one that was streamed.
+  /// Removes all files except the named ones from the result, including any file that was streamed.
   public void keepOnly(Set<String> names) {
     files.keySet().retainAll(names);
     if (streaming) {
@@ -96,7 +96,7 @@ public final class Output implements Closeable {
     return writer;
   }
 
-  /// Temporary bytes, which are discarded with this object at the latest.
+  /// Returns a temporary buffer, which is discarded when this object is closed at the latest.
   public EncryptedSpool scratch() {
     EncryptedSpool spool = new EncryptedSpool();
     spools.add(spool);
@@ -109,8 +109,8 @@ public final class Output implements Closeable {
     check.run();
   }
 
-  /// The number of rows that each person has in `cleaned.csv`, in the order of that file. Its
-  /// writer fills it in where a script needs it.
+  /// The number of rows that each person has in `cleaned.csv`, in file order. The code that writes
+  /// that file fills in this map if a script needs it.
   public Map<String, Long> cleanedRows() {
     return cleanedRows;
   }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The pieces of one task that no thread has taken yet. Thread-safe.
 final class WorkQueue {
-  /// A spare slot waits this long for a piece before it gives its slot back.
+  /// How long a helper thread waits for a piece before it releases its slot.
   private static final int IDLE_MILLIS = 5;
 
   private static final int MAX_PIECES = 64;
@@ -52,7 +52,8 @@ final class WorkQueue {
     return piece != null;
   }
 
-  /// Computes a piece. If another thread has taken it, computes others until that one is done.
+  /// Runs a piece to completion. If another thread has already taken it, runs other pieces until it
+  /// is done.
   void complete(FutureTask<?> piece) {
     if (waiting.remove(piece)) {
       piece.run();
@@ -68,7 +69,7 @@ final class WorkQueue {
     try {
       var _ = piece.get();
     } catch (ExecutionException _) {
-      // The piece keeps its failure for the caller.
+      // The piece retains its exception for the caller.
     }
   }
 }

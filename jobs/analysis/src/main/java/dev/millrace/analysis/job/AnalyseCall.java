@@ -73,7 +73,7 @@ record AnalyseCall(Template template, Optional<Script> script) implements Call {
           "recording: the job and its template do not name the same script: use 'millrace analyse'");
     }
     try (Output output = new Output(context::check, context::assist)) {
-      // A script reads cleaned.csv back.
+      // Stream only if there is no script, because a script needs to read cleaned.csv back.
       if (script.isEmpty()) {
         context
             .fileDiscarder()
@@ -93,7 +93,8 @@ record AnalyseCall(Template template, Optional<Script> script) implements Call {
     return Bytes.EMPTY;
   }
 
-  /// Only bytes that are read for the first time, and in order, count as progress.
+  /// Adapts an input segment to a `Source`. Only bytes that are read sequentially and for the first
+  /// time count as progress.
   private static final class InputFile implements Source {
     private final PieceInput input;
     private final Segment segment;

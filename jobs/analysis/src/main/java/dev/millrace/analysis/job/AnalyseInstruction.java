@@ -26,9 +26,9 @@ public final class AnalyseInstruction implements Instruction {
                       "template", "TEXT", "The JSON of a template, or the name of a built-in one")
                   .usual("standard")));
 
-  /// The program of a job.
+  /// Returns the program for a job that analyses a recording with this template.
   ///
-  /// @param template as [TemplateJson#argument] writes it
+  /// @param template in the form that [TemplateJson#argument] produces
   public static Program program(String template) {
     return new Program.Instruction(
         INFO.name(),
@@ -43,7 +43,8 @@ public final class AnalyseInstruction implements Instruction {
     return INFO;
   }
 
-  /// The version rises with [Report#CHECKS], so a result that a rule must recompute is never green.
+  /// The version increases with [Report#CHECKS], so a result that a rule still has to recompute is
+  /// never shown as "nothing stands out".
   @Override
   public long semantics() {
     return Report.CHECKS + 2L;

@@ -26,10 +26,10 @@ public final class Pipeline {
 
   private Pipeline() {}
 
-  /// Writes the result to `output`. A recording that fails gets its report and the traces of its
-  /// rows, and nothing else.
+  /// Writes the result to `output`. If the recording can't be analysed, the result contains only
+  /// the report and the lists of rejected and changed rows.
   ///
-  /// @throws IOException when temporary data can't be written
+  /// @throws IOException if temporary data can't be written
   public static Report run(
       Recording recording, Template given, Output output, Optional<ScriptRuns> script)
       throws IOException {

@@ -8,9 +8,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// A recording as a volunteer may see it.
+/// The redacted form of a recording that may be sent to a volunteer's PC.
 ///
-/// @param files one for each segment
+/// @param files one file for each segment
 record RedactedInput(List<Segment> segments, List<Source> files) implements PieceInput {
   /// Redacts a recording, or returns nothing if it must stay in the cluster.
   static Optional<PieceInput> of(

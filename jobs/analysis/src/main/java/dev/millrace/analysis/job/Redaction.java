@@ -18,10 +18,10 @@ public final class Redaction {
 
   private Redaction() {}
 
-  /// Whether the beginning of a recording shows that no volunteer gets it. A gateway reads all of a
-  /// table, and so may keep further ones back.
+  /// Whether the beginning of a recording already shows that it can't be sent to a volunteer. A
+  /// gateway checks the whole of a table, and so may withhold further recordings.
   ///
-  /// @param files the main one first
+  /// @param files the recording's files, with the main file first
   public static boolean staysInCluster(List<Source> files, Template template) {
     try {
       return of(files, template, FIRST_LINES, () -> {}).isEmpty();
@@ -30,7 +30,8 @@ public final class Redaction {
     }
   }
 
-  /// The files as they may leave. Absent when they must stay, also when they can't be read.
+  /// Returns the files in the form in which they may leave the cluster. Returns empty if they must
+  /// stay in the cluster or can't be read.
   static Optional<List<Source>> of(
       List<Source> files, Template template, long mostLines, Runnable check) throws IOException {
     if (!template.person().isEmpty() || template.files().isPresent()) {

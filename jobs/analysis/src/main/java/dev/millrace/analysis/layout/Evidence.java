@@ -14,9 +14,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// All that was read of a table to decide its layout.
+/// Everything that was read from a table in order to decide its layout: the title, a sample of
+/// rows, the header and the column profiles.
 ///
-/// @param measured the columns of a wide table that have neither a role, nor ids or further times
+/// @param measured the columns of a wide table that hold measurements: those that have no role, and
+///   are not IDs or additional times
 record Evidence(
     Table table,
     Template template,
@@ -72,7 +74,8 @@ record Evidence(
     return table.file();
   }
 
-  /// The name of the file, if it has only this measurement and no name for it.
+  /// Returns the file's name as a hint for a column, if that column is the only numeric one and has
+  /// an uninformative name.
   Optional<String> hint(int column) {
     return measured.size() < MAX_COLUMNS_WITH_HINT
             && sample.heading(column).saysNothing()
@@ -98,7 +101,7 @@ record Evidence(
     return neighbour != null && !sample.named(neighbour).isEmpty();
   }
 
-  /// The unit of a column whose values could be the intervals between beats.
+  /// Returns the time unit of a column if its values could be RR intervals.
   Optional<TimeFormat> intervalUnit(int column) {
     Profile profile = survey.column(column);
     Optional<String> unit = sample.heading(column).unit().flatMap(Units::known);
@@ -111,7 +114,7 @@ record Evidence(
     return profile.mostlyBetween(0.25, 2) ? Optional.of(TimeFormat.SECONDS) : Optional.empty();
   }
 
-  /// The columns that could have such intervals, those with a name that says so first.
+  /// Returns the columns that could contain RR intervals, starting with those whose names say so.
   List<Integer> intervals() {
     return numeric().stream()
         .filter(i ->
@@ -133,7 +136,7 @@ record Evidence(
         .isPresent()) {
       return true;
     }
-    // Any word in the name of a file counts.
+    // In a file name, any one matching word is enough.
     return hint(column)
         .map(name -> NameWords.of(name).has(NameWords.Term.RR, NameWords.Term.BEAT_INTERVAL))
         .orElseGet(() -> heading.words().namesIntervals());

@@ -9,11 +9,11 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// One sign or other content of a table, with its rules.
+/// One vital sign or other item of data in a table, together with its rules.
 ///
-/// @param source its name in the file
-/// @param scale turns a number of the file into the column's unit
-/// @param listed whether the template has the name that the file has
+/// @param source the field's name in the file
+/// @param scale converts a number in the file to the column's unit
+/// @param listed whether the template lists the field under the name that the file uses
 public record Field(String source, Column column, Use use, Scale scale, boolean listed) {
   private static final String PART = "(\\d{1,3}(?:\\.\\d+)?|-{1,3})";
   private static final Pattern PRESSURES =
@@ -24,16 +24,16 @@ public record Field(String source, Column column, Use use, Scale scale, boolean 
       Pattern.compile(
           "\\[[-\\d., ;|]++]|[-\\d., ]++[;|][-\\d., ;|]*+|(?:-?\\d++\\.\\d++(?:, ?| |$))++");
 
-  /// What is done with its cells.
+  /// How a field's cells are processed.
   public enum Use {
-    /// Numbers get windows, gaps and episodes, and texts are kept.
+    /// Numbers are analysed for windows, gaps and episodes, and text is kept as it is.
     VALUES,
     /// A column about oxygen in which `N` means no.
     YES_OR_NO,
-    /// Each cell has a value and then its quality, which is left out.
+    /// Each cell has a value followed by a quality indicator, which is ignored.
     FIRST_NUMBER,
     LEAD,
-    /// The samples get a chart, and are counted.
+    /// A waveform, whose samples are charted and counted.
     WAVE,
     MILLISECOND_INTERVALS,
     SECOND_INTERVALS,
@@ -76,7 +76,8 @@ public record Field(String source, Column column, Use use, Scale scale, boolean 
         .anyMatch(Optional::isPresent);
   }
 
-  /// The numbers of a cell such as `65.0;85.0` or `[65, 85]`. None for any other cell.
+  /// Splits a cell such as `65.0;85.0` or `[65, 85]` into its numbers. Returns an empty list for
+  /// any other cell.
   public static List<String> numbers(String cell) {
     if (!LIST.matcher(cell).matches()) {
       return List.of();
@@ -92,7 +93,8 @@ public record Field(String source, Column column, Use use, Scale scale, boolean 
     return parts.stream().allMatch(Numbers::isNumber) ? parts : List.of();
   }
 
-  /// The two or three parts of a cell such as `120/80 (93)`. None for any other cell.
+  /// Splits a blood pressure such as `120/80 (93)` into its two or three parts. Returns an empty
+  /// list for any other cell.
   public static List<String> pressures(String cell) {
     Matcher match = PRESSURES.matcher(cell);
     return match.matches()

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/// The fields of one table, each with a name of its own. A field is known by its position.
+/// The fields of one table, each with a unique name. A field is identified by its index in `all`.
 ///
-/// @param ofColumns the fields of each column that has no role, in the order of the table
-/// @param ofItems the fields of each item in a table of measurements
+/// @param ofColumns the fields of each column that has no role, in table order
+/// @param ofItems the fields of each item, in a table that has one row per measurement
 public record Fields(
     List<Field> all,
     Map<Integer, List<Integer>> ofColumns,
@@ -49,7 +49,8 @@ public record Fields(
       return all.size() - 1;
     }
 
-    /// The spellings of an item share a field, unless their units differ.
+    /// Adds a field, or reuses an existing one. Different spellings of an item share a field unless
+    /// their units differ.
     private int merge(Field field, Profile profile) {
       List<Integer> sameName =
           itemsByName.computeIfAbsent(
@@ -74,8 +75,9 @@ public record Fields(
       return field.column().unit().map(Units::key).orElse("");
     }
 
-    /// Builds the fields. When several have one sign, the one that the template lists gets the
-    /// sign's name, or else the one with the most values.
+    /// Builds the fields and makes their names unique. If several fields represent the same vital
+    /// sign, the sign's name goes to the one that the template lists, or else to the one with the
+    /// most values.
     Fields build() {
       Map<String, String> unitsByName = new HashMap<>();
       Comparator<Integer> order =

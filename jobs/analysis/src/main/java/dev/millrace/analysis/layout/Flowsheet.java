@@ -11,14 +11,14 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A chart with a column for each time and a row for each sign, turned into a table with a row for
-/// each time. The number of a row is that of its column in the file.
+/// Transposes a flowsheet, which has a column for each time and a row for each vital sign, into a
+/// table with a row for each time. Each row's line number is the number of its column in the file.
 record Flowsheet(List<Rows.Line> lines, Dialect dialect) implements Rows.Opener {
   private static final int MAX_TITLE_ROWS = 30;
   private static final int MAX_CHARS = 1 << 22;
   private static final int MIN_TIMES = 3;
 
-  /// The turned table, or the same one if it is no such chart.
+  /// Returns the transposed table if `table` is a flowsheet, and `table` itself otherwise.
   static Rows.Opener orSame(Rows.Opener table, HeaderHints hints, Runnable check)
       throws IOException {
     List<List<String>> rows = new ArrayList<>();

@@ -4,11 +4,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Which columns of a table say when, who and what.
+/// Records which columns of a table hold the time, the person and the measurement.
 ///
-/// @param key the further columns that tell two measurements apart
-/// @param channel -1 unless the table has one row for each measurement
-/// @param unit -1 unless such a table has a column of units
+/// @param key the additional columns that distinguish two measurements
+/// @param channel the column that names the measurement; -1 unless the table has one row per
+///   measurement
+/// @param unit the column of units in such a table; -1 if there is none
 public record Header(
     List<String> names,
     TimeColumns time,
@@ -17,10 +18,10 @@ public record Header(
     int channel,
     int value,
     int unit) {
-  /// The name and the unit of a measurement that has a row of its own, as they are written.
+  /// The name and unit of a measurement, as written in a table that has one row per measurement.
   public record Item(String name, String unit) {}
 
-  /// Whether each sign has a column.
+  /// Whether the table is in wide format, with one column for each vital sign.
   public boolean wide() {
     return channel < 0;
   }
@@ -50,7 +51,7 @@ public record Header(
         .toList();
   }
 
-  /// The cells that are equal in rows whose times follow each other.
+  /// Returns the cells that identify a row's time series: its person, key and channel.
   List<String> series(List<String> cells) {
     return Stream.of(person, key, List.of(channel))
         .flatMap(List::stream)

@@ -60,7 +60,8 @@ record Heading(String written, String name, Optional<String> unit) {
     return names.matcher(Column.fold(name)).matches();
   }
 
-  /// Whether the name could be that of any measurement.
+  /// Whether the name is generic, such as `value` or `ch1`, and so does not identify the
+  /// measurement.
   boolean saysNothing() {
     return withUnitFromName().matches(SAYS_NOTHING);
   }

@@ -36,7 +36,7 @@ record HeartColumns(Evidence evidence, Timing timing, Consumer<Warning> warnings
   private static final int MIN_BEATS = 8;
   private static final Pattern BEAT_LABEL = Pattern.compile("(?i).{0,3}|normal|sinus|beat");
 
-  /// The use of each such column.
+  /// Returns how each such column is used, keyed by column index.
   Map<Integer, Field.Use> find(Runnable check) throws IOException {
     Template template = evidence.template();
     if (template.method().equals(Optional.of(Template.Method.VITALS))) {
@@ -76,7 +76,8 @@ record HeartColumns(Evidence evidence, Timing timing, Consumer<Warning> warnings
     return uses;
   }
 
-  /// Whether the rows have no measurement, and follow each other as heartbeats do.
+  /// Whether the table is a list of heartbeat times: its rows have no measurements, and are spaced
+  /// like heartbeats.
   boolean rowsAreBeats() {
     List<Long> times = timing.micros();
     if (!evidence.header().wide()
@@ -92,7 +93,7 @@ record HeartColumns(Evidence evidence, Timing timing, Consumer<Warning> warnings
             .mapToLong(i -> times.get(i) - times.get(i - 1))
             .filter(step -> step >= 200_000 && step <= 4_000_000)
             .toArray();
-    // A logger writes at whole or half seconds.
+    // Rule out a data logger, which writes at whole or half seconds.
     boolean beats =
         steps.length > 0.8 * times.size()
             && Arrays.stream(steps).anyMatch(step -> step % 500_000 != 0);
@@ -176,7 +177,8 @@ record HeartColumns(Evidence evidence, Timing timing, Consumer<Warning> warnings
         .toList();
   }
 
-  /// A chest strap writes all intervals of a second into one cell.
+  /// Adds up the intervals in a cell. A chest strap writes all intervals of one second into a
+  /// single cell.
   private static double sum(String cell) {
     List<String> several = Field.numbers(cell);
     return (several.isEmpty() ? Stream.of(cell) : several.stream())
@@ -184,8 +186,9 @@ record HeartColumns(Evidence evidence, Timing timing, Consumer<Warning> warnings
         .sum();
   }
 
-  /// A monitor may write its latest interval every second. Such a column lacks some beats and has
-  /// others twice, so the intervals must add up to the time that passes.
+  /// Whether a column has exactly one interval per beat. A monitor may instead write its latest
+  /// interval every second, which misses some beats and repeats others. The intervals must
+  /// therefore add up to the elapsed time.
   private boolean hasEachBeat(int column) {
     double unit = evidence.intervalUnit(column).orElseThrow().unitMicros();
     double[] values = evidence.sample().cells(column).mapToDouble(HeartColumns::sum).toArray();

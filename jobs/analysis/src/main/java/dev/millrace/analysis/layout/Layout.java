@@ -25,18 +25,18 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
-/// All that must be known of a table before its first row is analysed. Once it is made, any thread
-/// may read it.
+/// The detected structure of a table: everything that must be known before its first row is
+/// analysed. Once constructed, it may be read by any thread.
 public final class Layout {
-  /// Above this rate a table has waves.
+  /// Above this sampling rate, a table is considered to contain waveforms.
   private static final double FASTEST_TREND_HERTZ = 10;
 
-  /// Above this rate the windows of a wave would not fit into memory.
+  /// Above this sampling rate, the analysis windows of a waveform would not fit in memory.
   private static final double FASTEST_WINDOWS_HERTZ = 1500;
 
   private static final int MAX_NAMED = 12;
 
-  /// How far a table is read while something is open.
+  /// How far to keep reading a table while its layout is still undetermined.
   public enum Depth {
     /// The table is read until the questions are known. Columns that are empty so far count as
     /// numbers.
@@ -53,8 +53,8 @@ public final class Layout {
   private final boolean beatTimes;
   private final Optional<UnknownPersons> unknownPersons;
 
-  /// The fields that might name a person, although they have one value in the first rows, with
-  /// their columns.
+  /// Maps each field that is constant in the first rows, but might still identify a person, to its
+  /// column.
   private final Map<Integer, Integer> constantLabels = new HashMap<>();
 
   private Layout(Evidence evidence, Runnable check) throws IOException {
@@ -79,9 +79,9 @@ public final class Layout {
     }
   }
 
-  /// Compares two rows between which the time does not go on as usual.
+  /// Checks for a change of person between two rows at which the time jumps.
   ///
-  /// @throws OpenDoubts if a column changes there that might name persons
+  /// @throws OpenDoubts if a column that might identify persons changes between the rows
   public void checkPerson(Cells before, Cells after) {
     constantLabels.forEach((field, column) -> {
       Optional<Cells.Cell> earlier = before.find(field);
@@ -92,7 +92,8 @@ public final class Layout {
     });
   }
 
-  /// Reads the first rows, and more only while they leave something open.
+  /// Detects the layout from a table's first rows, reading further only while something is
+  /// undetermined.
   ///
   /// @param check throws when the work is cancelled
   public static Layout detect(
@@ -120,7 +121,8 @@ public final class Layout {
         check);
   }
 
-  /// The clock is asked about after the persons, because their rows follow each other.
+  /// Determines the persons and then the timing. The persons come first, because times are
+  /// consecutive only within one person's rows.
   private Optional<Timing> decideRows() {
     try {
       unknownPersons.ifPresent(UnknownPersons::check);
@@ -183,7 +185,8 @@ public final class Layout {
     return builder.build();
   }
 
-  /// In a fast table, RESP and PULSE may be the waves and not their rates.
+  /// Whether a column holds a waveform. In a table with a high sampling rate, RESP and PULSE may be
+  /// waveforms instead of rates.
   private boolean isWave(int column) {
     Heading heading = evidence.sample().heading(column);
     NameWords words = NameWords.of(evidence.bestName(column));
@@ -295,7 +298,7 @@ public final class Layout {
     return timing.isPresent() && header().wide() ? timing.get().sampling().perSecond() : 0;
   }
 
-  /// Whether the table has waves, whose times may be rounded.
+  /// Whether the sampling rate is high enough for waveforms, whose timestamps may be rounded.
   public boolean fast() {
     return rate() >= EcgAnalysis.MIN_HERTZ;
   }
@@ -334,7 +337,7 @@ public final class Layout {
     return List.copyOf(doubts);
   }
 
-  /// What was assumed, and what is left without figures.
+  /// Warnings about the assumptions that were made, and about columns that get no statistics.
   public List<Warning> warnings() {
     return List.copyOf(warnings);
   }

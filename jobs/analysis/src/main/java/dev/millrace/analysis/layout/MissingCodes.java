@@ -8,7 +8,8 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.DoubleStream;
 
-/// The texts that mean that a value is missing.
+/// Recognizes the codes that mark a missing value: common ones such as `n/a`, and those that the
+/// template lists.
 public final class MissingCodes {
   private final Set<String> texts =
       new HashSet<>(
@@ -26,9 +27,9 @@ public final class MissingCodes {
             .toArray();
   }
 
-  /// Whether a cell is a code.
+  /// Whether a cell is a missing-value code.
   ///
-  /// @param number its value, or NaN when it is not a number
+  /// @param number the cell's numeric value, or NaN if it is not a number
   public boolean has(String cell, double number) {
     for (double code : numbers) {
       if (code == number) {

@@ -9,7 +9,7 @@ import dev.millrace.tables.HeaderHints;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// What the headers of monitors' tables look like.
+/// Tells the header detection which column names and units are typical of patient monitor tables.
 record MonitorHints(Template template) implements HeaderHints {
   private static final Pattern ANY_TIME = Pattern.compile("(?:date)?time(?:stamp)?|zeit");
 

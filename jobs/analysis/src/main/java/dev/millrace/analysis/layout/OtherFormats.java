@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Knows the formats of medical data that Millrace does not read, so that it can name them.
+/// Recognizes medical data formats that Millrace can't read, so that error messages can name them.
 public final class OtherFormats {
   private static final int HEAD_BYTES = 4096;
   private static final List<Format> FORMATS =
@@ -53,7 +53,7 @@ public final class OtherFormats {
   /// The format of a file, by its first bytes.
   public static Optional<String> of(Source file) {
     String head = new String(file.bytes(0, HEAD_BYTES), ISO_8859_1);
-    // The markup of UTF-16 reads as ASCII once its zeros are removed.
+    // UTF-16 markup can be matched as ASCII once its zero bytes are removed.
     List<String> readings = List.of(head, head.replace("\0", ""));
     return FORMATS.stream()
         .filter(format ->

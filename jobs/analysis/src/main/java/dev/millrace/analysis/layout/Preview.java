@@ -12,11 +12,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// How the first rows of a table are read, for a person to check.
+/// Shows how the first rows of a table are interpreted, so that the user can check it.
 ///
-/// @param times of the first rows, as results write them. None while the clock is in doubt
-/// @param entries the first columns, and the first items of a table of measurements
-/// @param failure why the table will fail, if its first rows show that
+/// @param times the times of the first rows, formatted as in the results; empty while the clock is
+///   ambiguous
+/// @param entries the first columns and, in a table with one row per measurement, the first items
+/// @param failure the reason that the analysis will fail, if the first rows already show one
 public record Preview(
     List<String> times,
     List<Entry> entries,
@@ -27,10 +28,10 @@ public record Preview(
   private static final int MAX_ENTRIES = 50;
   private static final int SHOWN_CHARS = 40;
 
-  /// One column or item.
+  /// The preview of one column or item.
   ///
-  /// @param cells the first that are not empty
-  /// @param rules absent for a column that says when, who or what
+  /// @param cells the first non-empty cells
+  /// @param rules empty for a column that holds the time, the person or the name of the measurement
   public record Entry(String name, List<String> cells, String meaning, Optional<Column> rules) {}
 
   static Preview of(Layout layout) {

@@ -11,7 +11,8 @@ import java.util.function.DoublePredicate;
 import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 
-/// What the first filled cells of one column or item show. Not thread-safe.
+/// Statistics about the first non-empty cells of one column or item, used to infer its type and
+/// meaning. Not thread-safe.
 final class Profile {
   private static final int MAX_CELLS = 2000;
   private static final int MAX_VALUES = 256;
@@ -21,7 +22,8 @@ final class Profile {
       Pattern.compile("\\[?[-\\d.]++[ ,;|\\]][-\\d. ,;|\\]]*+");
   private static final Pattern YES = Pattern.compile("(?i)y|yes|j");
 
-  /// What devices write for a value that they do not have, besides 0 and less.
+  /// Placeholder values that devices write when they have no reading, in addition to zero and
+  /// negative numbers.
   private static final Set<Double> CODES =
       Set.of(127.0, 255.0, 511.0, 999.0, 9999.0, 32767.0, 65535.0, 8388607.0);
 
@@ -48,9 +50,9 @@ final class Profile {
         || !Field.numbers(cell).isEmpty();
   }
 
-  /// Adds a cell that is neither empty nor the code of a missing value.
+  /// Adds a cell that is neither empty nor a missing-value code.
   ///
-  /// @return its number as it is written
+  /// @return the cell's number as written, if it is a single number
   Optional<String> add(String cell) {
     Optional<Quantity> quantity = Quantity.of(cell);
     if (quantity.isPresent() && !IDENTIFIER.matcher(cell).matches()) {
@@ -90,14 +92,15 @@ final class Profile {
     return Optional.empty();
   }
 
-  /// Two successive values are close to each other. A quality is a percentage or a share.
+  /// Whether the second number of a pair looks like a quality indicator. Two successive readings
+  /// would be close to each other, whereas a quality is a percentage or a fraction.
   private static boolean isQuality(List<String> pair) {
     double value = new Quantity(pair.getFirst(), "").value();
     double other = new Quantity(pair.getLast(), "").value();
     return other >= 0 && other <= 100 && Math.abs(other - value) > 0.1 * value;
   }
 
-  /// Whether nearly all cells have a value and then a number of another kind.
+  /// Whether nearly all cells have a value followed by a quality indicator.
   boolean hasValueAndQuality() {
     return twos >= 5 && twos > 0.9 * numbers && qualities * 2 > twos;
   }
@@ -145,7 +148,7 @@ final class Profile {
     return twos * 2 > numbers;
   }
 
-  /// The unit in the cells, or empty.
+  /// The unit written in the cells, or an empty string.
   String unit() {
     return unit;
   }
@@ -163,7 +166,7 @@ final class Profile {
     return mostly(value -> value >= low && value <= high);
   }
 
-  /// Whether the value changes with many rows, as that of a wave does.
+  /// Whether the value changes frequently from row to row, as in a waveform.
   boolean restless() {
     return changes * 5L > numbers;
   }
@@ -172,7 +175,8 @@ final class Profile {
     return yes;
   }
 
-  /// Whether `N` is its only text, which may mean no oxygen or a nasal cannula.
+  /// Whether `N` is the column's only text value. It may mean either "no oxygen" or "nasal
+  /// cannula".
   boolean onlyN() {
     return letterN && !otherText;
   }

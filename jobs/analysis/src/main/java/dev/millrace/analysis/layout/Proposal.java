@@ -12,12 +12,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// The template that fits a file, and the questions that the file leaves open.
+/// A template proposed for a file, with the questions that the file leaves open.
 ///
-/// @param template without the settings that are in doubt
-/// @param preview absent unless the file is a table whose columns were found
+/// @param template the proposed template, which omits any settings that are ambiguous
+/// @param preview present only if the file is a table whose columns were identified
 public record Proposal(Template template, List<Doubt> doubts, Optional<Preview> preview) {
-  /// Beyond this, columns without rules are left out, so that the template stays small enough.
+  /// If a table has more columns than this, those without rules are omitted to keep the template
+  /// small enough.
   private static final int MAX_COLUMNS = 256;
 
   /// Completes a template from a table.

@@ -15,13 +15,13 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Finds the columns that say who was measured, and what.
+/// Identifies the columns that hold the person, and the name, value and unit of a measurement.
 record Roles(Sample sample, Template template) {
   private static final Pattern PERSON =
       Pattern.compile(
           "(?:patient|subject|person|pat|case|stay|participant|proband|volunteer|encounter)(?:id|no|nr|number|nummer|code|name)?|pid|mrn");
 
-  /// Columns with these names hold persons only where their values repeat.
+  /// Column names that indicate a person only if the column's values repeat.
   private static final Pattern MAYBE_PERSON =
       Pattern.compile(
           "(?:record|study|user|animal|pt|hadm|.*(?:patient|subj|stay|admission|participant).*)?id|(?:full|last|sur|user)?name|room|paciente|subj|user(?:code|no|key)?");
@@ -95,7 +95,8 @@ record Roles(Sample sample, Template template) {
     return known && !header.wide() && template.duplicates().isEmpty() ? withKey(header) : header;
   }
 
-  /// A trial measures several times at one visit, and has a column that says which time it was.
+  /// Adds a key column if one distinguishes repeated measurements. A clinical trial, for example,
+  /// measures several times per visit, and has a column that says which repetition each row is.
   private Header withKey(Header header) {
     return header.free().stream()
         .filter(i ->
@@ -107,7 +108,7 @@ record Roles(Sample sample, Template template) {
         .orElse(header);
   }
 
-  /// Whether the persons have a column that is more than a guess.
+  /// Whether the column that identifies persons is known, as opposed to guessed.
   boolean knowsPersons(Header header) {
     return !template.person().isEmpty()
         || header.person().stream()
@@ -122,8 +123,9 @@ record Roles(Sample sample, Template template) {
         .anyMatch(heading -> template.column(heading.name()).filter(Column::numeric).isPresent());
   }
 
-  /// The column that has usual values for the signs that the rows name, or -1. Of equal ones it is
-  /// the last, because standard units follow the original ones.
+  /// Finds the value column: the one whose numbers are most often typical of the vital signs that
+  /// the rows name. Returns -1 if there is none. On a tie the last column wins, because values in
+  /// standard units follow the original ones.
   private int valueOf(int channel, TimeColumns time) {
     if (channel < 0) {
       return -1;
@@ -152,7 +154,8 @@ record Roles(Sample sample, Template template) {
     return best;
   }
 
-  /// The column with such a name, or else the nearest one with units, of two the later one.
+  /// Finds the unit column by its name, or else as the column of units nearest to the value column,
+  /// preferring one to its right.
   private int unit(int channel, int value) {
     return first(UNIT) >= 0
         ? first(UNIT)
@@ -168,8 +171,8 @@ record Roles(Sample sample, Template template) {
             .orElse(-1);
   }
 
-  /// A ward `C`, a sex `F` and a patient `K` look like units, but not like those of the signs in
-  /// their rows.
+  /// Whether a column's cells match the units of the vital signs in their rows. A ward `C`, a sex
+  /// `F` or a patient `K` looks like a unit, but fails this test.
   private boolean hasUnitsOf(int channel, int column) {
     List<Boolean> fitting =
         sample.rows().stream()
@@ -189,9 +192,11 @@ record Roles(Sample sample, Template template) {
     return !sample.heading(column).matches(PERSON) && (fitting.isEmpty() || fitting.contains(true));
   }
 
-  /// The column that names the most signs, or else one with a name such as `parameter`.
+  /// Finds the channel column: the one that names the most vital signs, or else one with a name
+  /// such as `parameter`.
   private int channel(int value) {
-    // An id that each row has for itself names no item.
+    // An ID that is unique to each row does not name a measurement, so prefer a column whose values
+    // repeat.
     List<Integer> named =
         value >= 0 && sample.heading(value).matches(VALUE) ? filled(CHANNEL) : List.of();
     int best =
@@ -246,7 +251,8 @@ record Roles(Sample sample, Template template) {
         .orElse(devices);
   }
 
-  /// A phone describes its device in each row, with details that change. That is not a label.
+  /// Returns the columns that identify a device. Long cells are excluded, because a phone describes
+  /// its device in every row, with details that change.
   private List<Integer> devices() {
     return filled(DEVICE).stream()
         .filter(i -> sample.mostly(i, cell -> cell.length() <= LONGEST_LABEL))

@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The first rows of a table that fit their header.
+/// The first rows of a table that match its header, used to infer its layout.
 ///
-/// @param lines the number of each row in the file
+/// @param lines the line number of each row in the file
 record Sample(String file, List<Heading> headings, List<List<String>> rows, List<Long> lines) {
   private static final int MAX_ROWS = 2000;
   private static final int MAX_CELLS = 200_000;
@@ -52,7 +52,7 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
     return columns().filter(i -> heading(i).matches(names)).boxed().toList();
   }
 
-  /// The column that a template names.
+  /// Returns the index of the column that a template refers to by `name`.
   int stated(String name) {
     return IntStream.concat(
             columns().filter(i -> heading(i).written().equals(name)),
@@ -85,7 +85,8 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
     return distinct(column) * 2 <= rows.size() && cells(column).noneMatch(String::isEmpty);
   }
 
-  /// Whether many rows have the time and the series of another, and a column tells them apart.
+  /// Whether many rows share their time and series with another row, and this column tells them
+  /// apart.
   boolean separates(Header header, int column) {
     long different = rows.stream().distinct().count();
     return keys(header, _ -> "") * 10 <= different * 8
@@ -104,7 +105,7 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
     return cells(column).mapToDouble(cell -> Numbers.parse(cell.replace(',', '.'), '.')).toArray();
   }
 
-  /// The share of the rows whose difference from the row before passes a test.
+  /// Returns the fraction of rows whose difference from the previous row satisfies `test`.
   double steps(int column, DoublePredicate test) {
     double[] numbers = numbers(column);
     return IntStream.range(1, numbers.length)
@@ -113,7 +114,7 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
         / Math.max(1.0, numbers.length - 1);
   }
 
-  /// Whether a column counts the rows.
+  /// Whether a column is a row counter.
   boolean counts(int column) {
     return steps(column, step -> step == 1) > 0.8;
   }

@@ -18,12 +18,13 @@ import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
-/// Decides which sign a column or an item is, and in which unit. A name that is not fully
-/// understood counts only when the values are those of the sign.
+/// Decides which vital sign a column or item represents, and in which unit. A name that is only
+/// partly recognized is accepted only if the values are plausible for that sign.
 ///
-/// @param warnings gets what was assumed
+/// @param warnings receives any assumptions that were made
 record Signs(Template template, Consumer<Warning> warnings) {
-  /// Matches the names of devices whose temperature is far under that of a healthy body.
+  /// Matches the names of wearable devices, whose temperature readings are far below that of a
+  /// healthy body.
   private static final Pattern OF_DEVICE =
       Pattern.compile("(?i)(?<![a-z])(?:ring|watch|band|patch|strap|case)");
 
@@ -34,9 +35,9 @@ record Signs(Template template, Consumer<Warning> warnings) {
   private static final Field.Scale FROM_FRACTION = new Field.Scale(100, 0);
   private static final Field.Scale FROM_KELVIN = new Field.Scale(1, -273.15);
 
-  /// One field, or two or three for a blood pressure such as `120/80`.
+  /// Returns one field, or two or three for a blood pressure such as `120/80`.
   ///
-  /// @param hint words that stand in for a name that says nothing
+  /// @param hint words to use in place of an uninformative column name
   List<Field> of(Heading written, Profile profile, Optional<String> hint) {
     Heading heading = written.unit().isPresent() ? written : written.withUnit(profile.unit());
     NameWords words = hint.map(NameWords::of).orElseGet(heading::words);
@@ -63,7 +64,8 @@ record Signs(Template template, Consumer<Warning> warnings) {
     Optional<Column> found = listed.or(() -> words.sign().flatMap(template::listed));
     boolean sure = listed.isPresent() || (words.understood() && hint.isEmpty());
     if (found.flatMap(Column::news2).equals(Optional.of(Column.Parameter.OXYGEN))) {
-      // Unless the name says that the oxygen is inspired, a pressure may be that in the blood.
+      // Unless the name says that the oxygen is inspired, a pressure may be the partial pressure in
+      // the blood.
       if (OxygenUnit.of(heading.name(), heading.unit()).isPressure()
           && !words.has(NameWords.Term.SUPPLY)) {
         return List.of(plain(heading, profile));
@@ -127,7 +129,8 @@ record Signs(Template template, Consumer<Warning> warnings) {
     return field;
   }
 
-  /// A sign has no unit of time, so `HR_min` is a minimum.
+  /// Splits a unit from the end of a name, unless it is a unit of time. No vital sign is measured
+  /// in minutes, so `HR_min` is a minimum.
   private static Heading withoutUnit(Heading heading) {
     Heading split = heading.withUnitFromName();
     return split.unit().flatMap(Units::ofTime).isPresent() ? heading : split;
@@ -264,7 +267,8 @@ record Signs(Template template, Consumer<Warning> warnings) {
     return Optional.of(new Field(heading.written(), column, Field.Use.VALUES, scale, listed));
   }
 
-  /// A range that a user has set is applied whatever the values are.
+  /// Whether a column has a built-in range. A range that the user has set is applied regardless of
+  /// the values.
   private static boolean isStandard(Column column) {
     return column.min().isPresent()
         && column.outside().isEmpty()
@@ -273,7 +277,8 @@ record Signs(Template template, Consumer<Warning> warnings) {
                 usual -> usual.min().equals(column.min()) && usual.max().equals(column.max()));
   }
 
-  /// Only saturations and temperatures have a range that is narrow enough to show a scale.
+  /// Finds a conversion that brings most values into the expected range. Only saturations and
+  /// temperatures have a range narrow enough for this.
   private static Optional<Field.Scale> scale(String unit, Profile profile) {
     boolean percent = unit.equals("%");
     if (!percent && !unit.equals("°c")) {
@@ -292,7 +297,8 @@ record Signs(Template template, Consumer<Warning> warnings) {
     return CsvWriter.plain(value) + " becomes " + CsvWriter.plain(scale.apply(value));
   }
 
-  /// A watch calls the temperature of the air `temperature` too.
+  /// Whether a temperature is too low for a person. A watch also labels the air temperature
+  /// `temperature`.
   private static boolean isFarTooLow(Field field, Profile profile) {
     return field.scale().equals(Field.Scale.NONE)
         && field.column().news2().equals(Optional.of(Column.Parameter.TEMPERATURE))
@@ -304,7 +310,8 @@ record Signs(Template template, Consumer<Warning> warnings) {
         || profile.mostly(value -> isTypical(field.column(), value));
   }
 
-  /// Whether the values are those of a very ill person. They must not make a sign less known.
+  /// Whether the values are plausible for a critically ill person. Such values must not prevent a
+  /// vital sign from being recognized.
   private static boolean isCritical(Field field, Profile profile) {
     return switch (field.column().news2().orElse(null)) {
       case PULSE, SYSTOLIC -> profile.mostlyBetween(15, 300);
@@ -317,7 +324,7 @@ record Signs(Template template, Consumer<Warning> warnings) {
     };
   }
 
-  /// Whether a sign often has this value.
+  /// Whether a value is typical of a vital sign.
   static boolean isTypical(Column sign, double value) {
     return switch (sign.news2().orElse(null)) {
       case PULSE -> value >= 30 && value <= 220;

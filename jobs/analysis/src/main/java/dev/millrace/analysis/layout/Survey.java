@@ -35,9 +35,9 @@ final class Survey {
     header.free().forEach(column -> columns.put(column, new Profile()));
   }
 
-  /// Reads the rows.
+  /// Reads rows until nothing remains undetermined.
   ///
-  /// @param leastLine all rows up to this line are read
+  /// @param leastLine all rows up to this line are always read
   void read(long leastLine, Layout.Depth depth, Runnable check) throws IOException {
     try (Table.Cursor cursor = table.open(check)) {
       for (Table.Row row; (row = cursor.next()) != null; ) {
@@ -56,7 +56,8 @@ final class Survey {
     }
   }
 
-  /// Any row of a table of measurements can have a new item.
+  /// Whether reading can stop. A table with one row per measurement may introduce a new item in any
+  /// row, so a complete survey reads all of it.
   private boolean settled(Layout.Depth depth) {
     return decimal.settled()
         && (clockStated || clock.settled())

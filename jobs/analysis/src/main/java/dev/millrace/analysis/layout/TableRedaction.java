@@ -9,16 +9,18 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
-/// Decides whether a table may leave the cluster. A table with persons never does: a damaged row
-/// can have a name in any of its cells, so no replacement of columns would be safe.
+/// Decides whether a table may leave the cluster. A table that identifies persons never may: a
+/// damaged row can have a name in any of its cells, so redacting particular columns would not be
+/// safe.
 public final class TableRedaction {
   private TableRedaction() {}
 
-  /// Whether a file is a text table of times and of measurements that the template knows, without a
-  /// title. An unknown column could hold names, and a workbook much more than its table.
+  /// Whether a file is a text table without a title that contains only times and measurements known
+  /// to the template. An unknown column could hold names, and a workbook can hold much more than
+  /// its table.
   ///
-  /// @param mostLines that are looked at
-  /// @throws dev.millrace.tables.BadRecording if it is not a table
+  /// @param mostLines the maximum number of lines to examine
+  /// @throws dev.millrace.tables.BadRecording if the file is not a table
   public static boolean isAnonymous(Source file, Template template, long mostLines, Runnable check)
       throws IOException {
     Rows.Opener table = OtherFormats.openTable(file, template);
@@ -50,8 +52,9 @@ public final class TableRedaction {
     }
   }
 
-  /// A row without a time may be the title or the header of a further export. A cell without a
-  /// heading, or of an unknown channel, is like one of an unknown column.
+  /// Whether a row contains only known measurements. A row without a time may be the title or
+  /// header of another export. A cell without a heading, or for an unknown channel, is treated like
+  /// one in an unknown column.
   private static boolean isMeasurement(List<String> cells, Header header, Template template) {
     return cells.size() > Math.max(Collections.max(header.time().columns()), header.channel())
         && TableStart.isValue(header.time().text(cells))

@@ -18,10 +18,10 @@ import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
-/// The columns that together have the time of a row: none, one, a date and a time, or one for each
-/// part from the year, or from a count of days, to the second.
+/// The columns that together give the time of a row. There may be none, one, a date and a time, or
+/// one for each component from the year (or a day count) down to the second.
 ///
-/// @param suffixes what follows each cell in the whole text
+/// @param suffixes the text appended after each cell when the cells are joined
 public record TimeColumns(List<Integer> columns, List<String> suffixes) {
   static final TimeColumns NONE = new TimeColumns(List.of(), List.of());
 
@@ -47,7 +47,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
   private static final Pattern DAY_COUNT =
       Pattern.compile("(?:study|icu|hospital|postop)?(?:days?|tag)(?:no|nr|number)?|pod");
 
-  /// The suffix of a count of days. Its text is one number in the unit of the last column.
+  /// The suffix that marks a day count. The joined text is then a single number in the unit of the
+  /// last column.
   private static final String DAYS = "d";
 
   private static final int HOUR = 3;
@@ -94,7 +95,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
     return Double.isFinite(sum) ? CsvWriter.plain(sum) : "";
   }
 
-  /// Whether `clock.column` and `clock.date` can say the same.
+  /// Whether these columns can be expressed with the `clock.column` and `clock.date` settings.
   boolean canBeStated() {
     return suffixes.equals(List.of("")) || suffixes.equals(List.of(" ", ""));
   }
@@ -128,7 +129,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
         .filter(i -> score(sample, i) > 0)
         .forEach(i -> {
           TimeColumns time = withDate.apply(i);
-          // Digits that make a time with the date go before the date alone.
+          // Prefer digits that combine with the date into a full time over the date alone.
           boolean joined =
               time.columns().size() > 1 && !sample.mostly(i, cell -> DateText.timeOfDay(cell) >= 0);
           scores.put(time, score(sample, i) + (joined ? 3 : 0));
@@ -138,7 +139,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
             scores.put(
                 parts, parts.columns().size() > 2 || !parts.suffixes().contains(DAYS) ? 10 : 7));
     long most = scores.keySet().stream().mapToLong(time -> time.distinct(sample)).max().orElse(0);
-    // A clock that tells the rows apart goes before a coarser one, unless that has the date.
+    // Prefer a clock that distinguishes the rows over a coarser one, unless the coarser one
+    // includes the date.
     scores.replaceAll((time, score) ->
         score + (time.distinct(sample) * 2 > most ? 6 : time.distinct(sample) > 1 ? 0 : -3));
     return scores.entrySet().stream()
@@ -147,7 +149,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
         .orElseGet(() -> risesLikeBeats(sample) ? of(0) : NONE);
   }
 
-  /// Whether the only column rises by the seconds or milliseconds of a heartbeat.
+  /// Whether the table's only column increases in steps the length of a heartbeat, in seconds or
+  /// milliseconds.
   private static boolean risesLikeBeats(Sample sample) {
     return sample.headings().size() == 1
         && sample.rows().size() > 2 * MIN_RISING_ROWS
@@ -156,7 +159,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
             > 0.95;
   }
 
-  /// A chart writes 8 o'clock as `0800`. A count of seconds soon has a number that is no such time.
+  /// Whether a column holds times of day. A ward chart may write 8 o'clock as `0800`. A count of
+  /// seconds can be told apart, because it soon reaches a number that is not a valid time.
   private static boolean hasTimesOfDay(Sample sample, int column) {
     return sample.mostly(
             column, cell -> DateText.timeOfDay(cell) >= 0 || WITH_POINTS.matcher(cell).matches())
@@ -168,8 +172,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
             && sample.mostly(column, Numbers::isNumber));
   }
 
-  /// Whether a column such as `hr` or `min` counts up from the start, as no heart rate or minimum
-  /// does.
+  /// Whether a column named like `hr` or `min` counts up from the start, which a heart rate or a
+  /// minimum would not.
   static boolean countsItsUnit(Sample sample, int column) {
     return sample.heading(column).matches(SHORT_UNIT)
         && sample.steps(column, step -> step > 0) > 0.8
@@ -189,7 +193,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
     return sample.rows().stream().map(this::text).distinct().count();
   }
 
-  /// How much speaks for a column, by its content and by its name. 0 if it can't be the time.
+  /// Scores how likely a column is to hold the time, based on its content and name. Returns 0 if it
+  /// can't be the time.
   private static int score(Sample sample, int column) {
     Heading heading = sample.heading(column);
     NameWords words = heading.withUnitFromName().words();
@@ -216,7 +221,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
     if (!hasPlainName(heading)
         && sample.rows().size() >= MIN_RISING_ROWS
         && sample.distinct(column) == 1) {
-      // The same number in all rows is about the stay, as the time of admission is.
+      // A number that is the same in all rows describes the stay, like a time of admission.
       return 0;
     }
     if (named > 0) {
@@ -243,7 +248,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
         : 0;
   }
 
-  /// Whether the hours begin again when a column rises. A day of the month falls at its end.
+  /// Whether `day` is a running day count: the hours restart when it increases. A day of the month,
+  /// in contrast, drops back at the end of the month.
   private static boolean countsDays(Sample sample, int day, int hour) {
     boolean wraps = false;
     for (int i = 1; i < sample.rows().size(); i++) {

@@ -26,16 +26,16 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The clock of a table, and what it gives for the first rows.
+/// The clock of a table, and the times that it yields for the first rows.
 ///
-/// @param columns those that the clock reads
-/// @param micros the time of each row of the sample, or [DateText#NONE]
+/// @param columns the columns that the clock reads
+/// @param micros the time of each sampled row, or [DateText#NONE]
 public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, List<Long> micros) {
   private static final Pattern WAVE = Pattern.compile(".*(?:ppg|pleth|volt|wave).*");
 
-  /// Decides the clock.
+  /// Determines the table's clock.
   ///
-  /// @throws OpenDoubts when the file does not show it
+  /// @throws OpenDoubts if the file does not contain enough information
   static Timing of(Evidence evidence, Consumer<String> warnings) {
     Optional<Template.Timing> stated = evidence.template().clock();
     OptionalDouble inTitle = evidence.title().perSecond();
@@ -90,7 +90,8 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
             .orElse(
                 Column.fold(heading.name())
                     .replaceFirst("^(?:elapsed)?(?:time(?:stamps?|s$)?)?", ""));
-    // Only the values show that `hr` is not a heart rate, so it is no unit elsewhere.
+    // `hr` is treated as hours only here, because the values have already shown that it is not a
+    // heart rate.
     String timeUnit = unit.equals("hr") ? "h" : unit;
     Optional<String> stated =
         evidence.template().clock().flatMap(Template.Timing::format).filter(times::concerns);

@@ -17,12 +17,12 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// What the lines above a table's data say about it.
+/// The metadata found in the title lines above a table's data.
 ///
-/// @param rows how many rows that look like data belong to the title
+/// @param rows the number of rows that look like data but belong to the title
 /// @param start the date and time of the first sample
-/// @param names of the columns, for a table without a header
-/// @param unit of such a table's only column, or empty
+/// @param names the column names, for a table without a header
+/// @param unit the unit of such a table's only column, or empty
 record Title(
     int rows, OptionalDouble perSecond, Optional<String> start, List<String> names, String unit) {
   private static final int MAX_LINE_CHARS = 4000;
@@ -103,8 +103,8 @@ record Title(
         find(lines, UNIT).map(match -> match.group(1)).orElse(""));
   }
 
-  /// Wristbands write the start into the first row. It has the names beside it, or the rate under
-  /// it.
+  /// Parses the preamble of a wristband export. Its first row holds the start time, with either the
+  /// column names beside it or the sampling rate below it.
   private static Optional<Title> preamble(TableStart table) {
     if (!table.names().isEmpty() || table.data().size() < 2) {
       return Optional.empty();

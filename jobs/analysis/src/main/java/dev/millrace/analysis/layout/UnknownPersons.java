@@ -21,11 +21,12 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Finds the columns that might tell persons apart, in a table where none is known to do so.
+/// Finds the columns that might identify different persons, in a table that has no known person
+/// column.
 ///
-/// Any column of recurring words or long numbers might. A column of small numbers, or one whose
-/// name says that it is about something else, needs evidence: times repeat that it tells apart, or
-/// the time or a sign jumps where it changes.
+/// Any column of recurring words or long numbers is a candidate. A column of small numbers, or one
+/// whose name suggests something else, needs more evidence: it must distinguish rows with the same
+/// time, or the time or a vital sign must jump when its value changes.
 record UnknownPersons(Sample sample, Template template, Header header) {
   private static final Pattern NO_PERSON =
       Pattern.compile(
@@ -44,9 +45,9 @@ record UnknownPersons(Sample sample, Template template, Header header) {
 
   private static final int MAX_CHOICES = 5;
 
-  /// Asks about those that change within the first rows.
+  /// Asks the user about candidate columns whose values change within the first rows.
   ///
-  /// @throws OpenDoubts if there are any
+  /// @throws OpenDoubts if there are any such columns
   void check() {
     List<Integer> possible =
         labels()
@@ -118,8 +119,8 @@ record UnknownPersons(Sample sample, Template template, Header header) {
         || LeadNames.isLead(heading.name());
   }
 
-  /// The samples of a wave differ within a rounded time too, but they have more values than a time
-  /// has rows.
+  /// Whether a column distinguishes rows that share a time. Waveform samples also differ within a
+  /// rounded timestamp, but they have more distinct values than a timestamp has rows.
   private boolean separates(int column) {
     return !header.time().columns().isEmpty()
         && sample.separates(header, column)
@@ -135,7 +136,7 @@ record UnknownPersons(Sample sample, Template template, Header header) {
             && !NAMES_ID.matcher(heading.name()).matches());
   }
 
-  /// Whether each item has its own value of a column, as it has its code.
+  /// Whether a column's value is determined by the channel, as an item code is.
   private boolean followsChannel(int column) {
     return !header.wide()
         && sample.rows().stream()
@@ -145,7 +146,8 @@ record UnknownPersons(Sample sample, Template template, Header header) {
             == sample.distinct(header.channel());
   }
 
-  /// The samples of a wave are long numbers too, but few of them recur.
+  /// Whether a column looks like names or IDs. Waveform samples are long numbers too, but few of
+  /// them recur.
   private boolean looksLikeName(int column) {
     return NAMES_ID.matcher(sample.heading(column).name()).matches()
         || !sample.mostly(column, Numbers::isNumber)
@@ -153,7 +155,9 @@ record UnknownPersons(Sample sample, Template template, Header header) {
             && sample.distinct(column) <= Math.max(20, sample.rows().size() / 20));
   }
 
-  /// The rows of persons come in blocks or alternate. A flag is on now and then.
+  /// Whether the time or a vital sign jumps when this column changes. The rows of different persons
+  /// come in blocks or alternate, so a column that changes only now and then, like a flag, is
+  /// excluded.
   private boolean jumpsWith(int column) {
     List<String> cells = sample.cells(column).toList();
     long changes =
@@ -202,7 +206,8 @@ record UnknownPersons(Sample sample, Template template, Header header) {
         && between.stream().filter(change -> change > jump).count() * 2 > between.size();
   }
 
-  /// A time in any unit, before the format of the clock is known. NaN for other texts.
+  /// Returns an approximate time in an arbitrary unit, for use before the clock's format is known.
+  /// Returns NaN if the text is not a time.
   private static double roughTime(String text) {
     DateText date = DateText.parse(text);
     if (date != null) {

@@ -19,7 +19,8 @@ final class BandPass {
     }
   }
 
-  /// The samples, filtered. They begin at 0, and `hertz` is their rate.
+  /// Returns a filtered copy of the samples, which must start at the value 0. `hertz` is the
+  /// sampling rate, and `low` and `high` are the corner frequencies.
   static double[] apply(double[] samples, double hertz, double low, double high) {
     Section highPass = Section.of(true, low, hertz);
     Section lowPass = Section.of(false, high, hertz);

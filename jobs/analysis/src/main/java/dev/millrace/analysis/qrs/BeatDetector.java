@@ -12,19 +12,21 @@ import java.util.List;
 /// shapes and the rhythm of the beats that the first pass found nearby. So a weak wave is accepted
 /// where a beat is due, and a strong wave of an unknown shape is refused where none is due.
 final class BeatDetector {
-  /// No two beats are closer.
+  /// The refractory period, which is the minimum time between two beats.
   static final double REFRACTORY_SECONDS = 0.2;
 
-  /// The score of a strength is the logarithm of its ratio to a threshold, up to a highest score.
-  /// The threshold is a share of the level plus a share of the background.
+  /// A candidate's score is the logarithm of its strength divided by a threshold, capped at
+  /// `HIGHEST_SCORE`. The threshold is a fraction of the local level (one for each pass) plus a
+  /// fraction of the background.
   private static final double FIRST_THRESHOLD = 0.3;
 
   private static final double SECOND_THRESHOLD = 0.3;
   private static final double BACKGROUND_SHARE = 0.5;
   private static final double HIGHEST_SCORE = 1;
 
-  /// A correlation with other beats above the neutral one adds to the score. One below it takes
-  /// from the score, but only down to the least one, because a true beat may have a new shape.
+  /// A correlation with other beats above `NEUTRAL_LIKENESS` raises the score, and a lower one
+  /// reduces it. The correlation is floored at `MIN_LIKENESS`, because a real beat may have a new
+  /// shape.
   private static final double NEUTRAL_LIKENESS = 0.85;
 
   private static final double MIN_LIKENESS = 0.7;
@@ -47,13 +49,14 @@ final class BeatDetector {
 
   private static final double NOISY_SHORT_WEIGHT = 15;
 
-  /// A wave beside a beat may be its P or T wave below this share of the beat's curvature.
+  /// A wave next to a beat may be that beat's P or T wave if it has less than this fraction of the
+  /// beat's curvature.
   private static final double MINOR = 0.45;
 
   private static final double MINOR_WEIGHT = 2;
 
-  /// A wave may be the T wave of a sharper one this shortly before it, which has at least this
-  /// share of its strength.
+  /// A wave may be the T wave of a sharper wave that precedes it by less than `AFTER_SECONDS` and
+  /// has at least `AFTER_STRENGTH` times its strength.
   private static final double AFTER_SECONDS = 0.3;
 
   private static final double AFTER_STRENGTH = 0.6;
@@ -145,8 +148,8 @@ final class BeatDetector {
     }
   }
 
-  /// How much a candidate resembles the beats around `near`: the second best correlation, because
-  /// one match can be chance.
+  /// Returns how closely a candidate resembles the beats around `near`. It uses the second-best
+  /// correlation, because a single match may be chance.
   static double likeness(Candidate candidate, List<Candidate> beats, int near) {
     double best = 0;
     double second = 0;
@@ -226,7 +229,8 @@ final class BeatDetector {
     return cost;
   }
 
-  /// The cost of a time without a beat. It rises up to twice the usual interval.
+  /// The cost of a period without a beat. It increases until the period reaches twice the usual
+  /// interval.
   private double pauseCost(double seconds, int at) {
     if (intervals[at] == 0) {
       return 0;
@@ -240,8 +244,9 @@ final class BeatDetector {
     return excess(MINOR * weaker * beat.sharpness() / wave.sharpness());
   }
 
-  /// How much sharper a wave shortly before a candidate is. The T wave of a small ventricular beat
-  /// can be larger than the beat, and can resemble the normal beats.
+  /// Measures how much sharper a wave shortly before a candidate is. This catches the T wave of a
+  /// small ventricular beat, which can be larger than the beat itself and can resemble the normal
+  /// beats.
   private double afterSharper(int index) {
     Candidate wave = candidates.get(index);
     double most = 1;

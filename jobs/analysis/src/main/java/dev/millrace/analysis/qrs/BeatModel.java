@@ -3,40 +3,46 @@ package dev.millrace.analysis.qrs;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// What some beats and their P waves look like. It tells small beats from other small waves.
+/// A model of some beats and their P waves, used to distinguish small beats from other small waves.
 final class BeatModel {
-  /// Waves are of one kind from this correlation with their median, and of one form from the
-  /// second.
+  /// Correlation thresholds. Waves are of one kind if they correlate with their median by
+  /// `ONE_KIND`, and have the same form at `SAME_FORM`.
   private static final double ONE_KIND = 0.8;
 
   private static final double SAME_FORM = 0.98;
 
-  /// The beats are no artefacts if most have this correlation with two others.
+  /// The model's beats are trusted not to be artefacts if most reach this correlation with two
+  /// others.
   private static final double RECURRING = 0.93;
 
   /// The greatest [Shape#distance] of a P wave from those of the beats.
   private static final double SAME_P = 0.6;
 
-  /// Other waves are removed only in a longer run, and under this share of a beat.
+  /// Other waves are removed only if they are weaker than this fraction of a beat, and occur in a
+  /// run of at least `MIN_FAINT_WAVES`.
   private static final double FAINT = 0.3;
 
   private static final int MIN_FAINT_WAVES = 8;
 
-  /// A few waves under this share of a beat are noise, and must not cut a pause in two.
+  /// Isolated waves weaker than this fraction of a beat are noise, and must not split a pause in
+  /// two.
   private static final double STRAY = 0.06;
 
-  /// Under this share, noise may resemble a beat by chance, so a wave needs its very form.
+  /// Below this fraction of a beat, noise may resemble a beat by chance, so a wave must have
+  /// exactly the beat's form.
   private static final double NOISE = 0.03;
 
-  /// A P wave stays under this frequency, and under this share of that of its beat.
+  /// A P wave's frequency stays below `BLUNT_HERTZ`, and below `BLUNTER` times the frequency of its
+  /// beat.
   private static final double BLUNT_HERTZ = 8;
 
   private static final double BLUNTER = 0.9;
 
-  /// Waves with this multiple of the frequency are normal beats beside large ventricular ones.
+  /// Weak waves with this multiple of the model's frequency are normal beats next to large
+  /// ventricular ones.
   private static final double NARROWER = 1.25;
 
-  /// A beat has a T wave at this distance, with this share of its size.
+  /// A real beat is followed, after `T_SECONDS`, by a T wave of at least `T_SHARE` times its size.
   private static final double T_SECONDS = 0.27;
 
   private static final double T_SHARE = 0.2;
@@ -69,7 +75,8 @@ final class BeatModel {
             .toList();
   }
 
-  /// The beats in a run of weak waves. Each is judged with its neighbours, which cancels noise.
+  /// Returns the waves in a run of weak waves that are beats. Each is judged together with its
+  /// neighbours, which cancels out noise.
   List<Candidate> beatsAmong(List<Candidate> weak, Trace trace) {
     int count = Math.min(NEARBY, weak.size());
     return IntStream.range(0, weak.size())

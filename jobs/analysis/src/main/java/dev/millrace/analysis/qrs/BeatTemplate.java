@@ -29,7 +29,7 @@ record BeatTemplate(
   /// The interval at 100 beats per minute.
   static final double FAST_SECONDS = 0.6;
 
-  /// A ventricular run has less than these shares of the normal interval and frequency.
+  /// A ventricular run's interval and frequency are below these fractions of the normal ones.
   private static final double RUN_INTERVAL = 0.92;
 
   private static final double RUN_HERTZ = 0.9;
@@ -55,7 +55,7 @@ record BeatTemplate(
   /// ended by then, so its ratio is lower than this.
   private static final double MAX_P_FALL_RATIO = 3;
 
-  /// @param times those of at least one beat
+  /// @param times the times of the beats; at least one
   static BeatTemplate of(Trace trace, double[] times, double intervalSeconds) {
     List<Shape> shapes = DoubleStream.of(times).mapToObj(time -> Shape.at(trace, time)).toList();
     Shape shape = Shape.median(shapes);

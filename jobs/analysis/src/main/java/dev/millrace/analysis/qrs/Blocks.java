@@ -9,10 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Cuts runs of samples without a gap into overlapping blocks, and finds the beats of each.
+/// Splits each gap-free run of samples into overlapping blocks, and finds the beats in each block.
 ///
-/// The cuts depend only on where a run begins. Fast signals are first reduced to between 180 and
-/// 360 samples a second by averaging, because the filters pass nothing near those rates.
+/// The block boundaries depend only on where a run begins. Signals with a high sampling rate are
+/// first downsampled by averaging, to between 180 and 360 samples per second, because the filters
+/// pass nothing near those frequencies.
 final class Blocks {
   private static final double WORKING_HERTZ = 180;
   private static final double BLOCK_SECONDS = 300;
@@ -35,7 +36,7 @@ final class Blocks {
   /// The number of the first sample in the block.
   private long start;
 
-  /// Beats and gaps before this time were passed on.
+  /// Beats and gaps before this time have already been passed to the listener.
   private double takenSeconds;
 
   Blocks(int leads, double hertz, QrsFinder.Listener listener) {
@@ -131,7 +132,7 @@ final class Blocks {
       }
     }
     spans.forEach(span -> pass(span, untilSeconds));
-    // Two blocks may place a beat at the cut slightly differently.
+    // Leave an overlap, because two blocks may place a beat at their boundary slightly differently.
     takenSeconds = Math.max(takenSeconds, untilSeconds - BeatDetector.REFRACTORY_SECONDS);
   }
 

@@ -17,17 +17,17 @@ final class Candidates {
 
   private static final double ENVELOPE_SECONDS = 0.1;
 
-  /// How far from the peak of the envelope the largest deflection is searched.
+  /// How far from the envelope's peak to search for the largest deflection.
   private static final double SEARCH_SECONDS = 0.08;
 
   /// How much larger a deflection must be if it does not have the usual polarity.
   private static final double OTHER_POLARITY = 1.3;
 
-  /// In a long pause the level must not sink to the P waves or the noise. So it keeps this share of
-  /// the level of the whole block.
+  /// The minimum local level, as a fraction of the whole block's level. It keeps the level from
+  /// sinking to that of the P waves or the noise during a long pause.
   private static final double LOWEST_LEVEL = 0.2;
 
-  /// A window of this length has a beat at any rate from 30 a minute.
+  /// A window of this length contains a beat at any heart rate of 30 per minute or more.
   private static final double WINDOW_SECONDS = 2;
 
   private static final int LEVEL_WINDOWS = 5;
@@ -52,7 +52,7 @@ final class Candidates {
     trace.absent.stream().forEach(i -> envelope[i] = 0);
   }
 
-  /// The strength of the slopes at each sample. It is not a copy.
+  /// Returns the slope strength at each sample. The array is not a copy.
   double[] envelope() {
     return envelope;
   }
@@ -157,8 +157,9 @@ final class Candidates {
     return false;
   }
 
-  /// The time of the largest deflection near a peak, between samples by a parabola. The usual
-  /// polarity is preferred, so that the mark does not jump between R and S waves of equal size.
+  /// Returns the time of the largest deflection near a peak, refined between samples by parabolic
+  /// interpolation. The usual polarity is preferred, so that the position does not jump between R
+  /// and S waves of equal size.
   private double deflection(int peak, int polarity) {
     int usual = extreme(peak, polarity);
     int other = extreme(peak, -polarity);

@@ -6,13 +6,13 @@ import java.util.List;
 
 /// The beats that one lead shows in one block, and how clearly it shows them.
 final class Lead {
-  /// Marks of the same beat in two leads are closer than this.
+  /// Detections in two leads are the same beat if they are closer than this.
   static final double SAME_BEAT_SECONDS = 0.15;
 
-  /// The noise of a second in which the lead is absent, which is also the highest.
+  /// The maximum noise value, which is also assigned to seconds in which the lead is absent.
   static final double WORST_NOISE = 1;
 
-  /// The envelope of a beat has fallen at this distance.
+  /// The distance from a beat at which its envelope has died down.
   private static final double BEAT_SECONDS = 0.13;
 
   private static final int NEARBY = 16;
@@ -25,7 +25,7 @@ final class Lead {
   /// Where a lead shows no beat, its slopes stay under this share of those of a beat.
   private static final double QUIET = 0.3;
 
-  /// An interval up to this multiple of the usual one lacks no beat.
+  /// An interval of up to this multiple of the usual one has no missed beat.
   private static final double COMPLETE = 1.2;
 
   private static final double SAME_DISTANCE_SECONDS = 0.05;
@@ -67,9 +67,9 @@ final class Lead {
     this.spikesNear = new int[noise.length];
   }
 
-  /// Marks the waves of this lead that are not beats, because more of the other leads refute them
-  /// than show them. It has none where most of the waves that only it shows are not refuted: the
-  /// other leads are poor there.
+  /// Marks detections in this lead as spikes (artefacts) if more of the other leads refute them
+  /// than confirm them. Nothing is marked where most detections unique to this lead go unrefuted,
+  /// because the other leads are poor there.
   void markSpikes(List<Lead> leads) {
     int[] majority = new int[noise.length];
     for (int beat = 0; beat < times.length; beat++) {
@@ -103,9 +103,9 @@ final class Lead {
     }
   }
 
-  /// Whether this lead is quiet at a time, between clear beats whose rhythm lacks none. A wave of
-  /// the other lead that recurs after beat upon beat may be a bigeminy that this lead does not
-  /// show.
+  /// Whether this lead contradicts a detection in `other`: it is quiet at that time, between clear
+  /// beats with none missing. A detection that recurs after successive beats is not refuted,
+  /// because it may be a bigeminy that this lead does not show.
   private boolean refutes(Lead other, double seconds) {
     int near = nearest(seconds);
     if (near < 0 || noise(seconds) > QUIET / 2 || active.get(trace.index(seconds))) {
@@ -155,12 +155,13 @@ final class Lead {
         && beats.get(beat).strength() >= CLEAR_STRENGTH * strengths[beat];
   }
 
-  /// The number of seconds that begin in the block.
+  /// The block's length in seconds, rounded up.
   int wholeSeconds() {
     return noise.length;
   }
 
-  /// The slopes between the beats in the second of a time, as a share of those of a usual beat.
+  /// Returns the noise in the second that contains a time: the slope strength between the beats, as
+  /// a fraction of a typical beat's.
   double noise(double seconds) {
     return noise[Math.clamp((int) seconds, 0, noise.length - 1)];
   }

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Takes the beats of a block from the best lead, stretch by stretch.
+/// Selects the beats of a block from the best lead for each stretch.
 ///
-/// Each second of each lead has a cost, and so has each change of the lead. The Viterbi algorithm
-/// finds the cheapest course. The other leads then correct single beats.
+/// Each second of each lead has a cost, and so does each switch between leads. The Viterbi
+/// algorithm finds the cheapest path. The other leads are then used to correct individual beats.
 final class LeadChoice {
   /// Noise below this level does no harm, so it is no reason to leave a lead.
   private static final double HARMLESS_NOISE = 0.08;
@@ -22,7 +22,7 @@ final class LeadChoice {
   /// This cost makes the first of equally good leads win.
   private static final double LATER_LEAD_COST = 0.05;
 
-  /// A lead can correct another one up to this noise.
+  /// The maximum noise at which a lead can be used to correct another.
   private static final double WITNESS_NOISE = 0.2;
 
   private static final double ARTEFACT_NOISE = 0.15;
@@ -30,8 +30,8 @@ final class LeadChoice {
   /// A wave that is this far from all beats is not the P or T wave of one.
   private static final double APART_SECONDS = 0.36;
 
-  /// The lengths of an interval that lacks no beat and of one that may, as multiples of the usual
-  /// one.
+  /// Multiples of the usual interval. An interval below `COMPLETE` has no missed beat, and one
+  /// above `LONG` may have one.
   private static final double COMPLETE = 1.2;
 
   private static final double LONG = 1.4;
@@ -80,7 +80,7 @@ final class LeadChoice {
     return costs;
   }
 
-  /// The lead of each second.
+  /// Returns the index of the chosen lead for each second.
   private int[] course() {
     int[] course = new int[leads.getFirst().wholeSeconds()];
     double[][] totals = new double[leads.size()][];
@@ -106,7 +106,8 @@ final class LeadChoice {
     return course;
   }
 
-  /// A beat at a change may be on either side of it in the two leads, so the stretches overlap.
+  /// Collects the beats along the chosen path. The stretches overlap, because two leads may place
+  /// the same beat on different sides of a switch.
   private List<Chosen> along(int[] course) {
     List<Chosen> all = new ArrayList<>();
     for (int lead = 0; lead < leads.size(); lead++) {
@@ -149,7 +150,7 @@ final class LeadChoice {
     return kept;
   }
 
-  /// Adds a beat that a quiet lead shows between the last one and a time.
+  /// Adds any beats that a low-noise lead shows between the last beat and `untilSeconds`.
   private void fillPause(List<Chosen> beats, double untilSeconds) {
     for (int index = 0; index < leads.size(); index++) {
       Lead lead = leads.get(index);
@@ -166,10 +167,10 @@ final class LeadChoice {
     }
   }
 
-  /// Whether a beat is not clear, and either is in noise or the quiet ones among the other leads
-  /// show nothing there.
+  /// Whether a beat is an artefact: it is not clear, and it either lies in noise or is missing from
+  /// the other low-noise leads.
   ///
-  /// @param extra whether the rhythm is complete without it
+  /// @param extra whether the rhythm is complete without the beat
   private boolean isArtefact(Chosen beat, boolean extra) {
     Lead own = leads.get(beat.lead);
     if (!extra || own.isClear(beat.beat)) {

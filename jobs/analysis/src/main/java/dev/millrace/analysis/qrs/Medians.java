@@ -2,9 +2,9 @@ package dev.millrace.analysis.qrs;
 
 import java.util.Arrays;
 
-/// Medians of short ranges of an array. Of two middle values, the lower one is the median. NaN
-/// stands for no value, and is the median of none. A range that crosses an end of the array is
-/// moved inside.
+/// Computes medians over short ranges of an array. For an even count, the lower of the two middle
+/// values is used. NaN values are ignored, and the median of no values is NaN. A range that would
+/// cross either end of the array is shifted inside it.
 public final class Medians {
   /// The values of a moving range, in ascending order.
   private final double[] sorted;

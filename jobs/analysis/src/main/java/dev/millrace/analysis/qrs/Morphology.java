@@ -25,7 +25,7 @@ final class Morphology {
   /// The usual shape is the median of about this many beats, from the group and those beside it.
   private static final int MODELS = 15;
 
-  /// A beat is a model if its interval has at least this share of the usual one.
+  /// A beat can serve as a model if its interval is at least this fraction of the usual one.
   private static final double ON_TIME = 0.97;
 
   private static final int MEAN_BEATS = 6;
@@ -33,8 +33,8 @@ final class Morphology {
   /// A beat is not a model if the next interval is longer by this factor.
   private static final double BEFORE_PAUSE = 1.2;
 
-  /// Another shape has at least this distance, and these multiples of the models' distance and of
-  /// the noise.
+  /// A beat has an unusual shape if its distance from the template exceeds `OTHER_DISTANCE`, and
+  /// also the following multiples of the models' scatter and of the noise.
   private static final double OTHER_DISTANCE = BeatTemplate.OTHER_DISTANCE;
 
   private static final double TIMES_SCATTER = 2.5;
@@ -49,20 +49,21 @@ final class Morphology {
   /// share.
   private static final double STEADY = 0.08;
 
-  /// The mark of a beat may be on another of its peaks, so it is also compared in shifted
-  /// positions.
+  /// A beat may have been located at a different one of its peaks, so it is also compared at shifts
+  /// of up to this length.
   private static final double SHIFT_SECONDS = 0.06;
 
   /// The share of the leads that must show the spike of a pacemaker.
   private static final double SPIKE_LEADS = 0.25;
 
-  /// Beats are not trusted where most have more noise, or resemble no other beat better than this.
+  /// Beats are not trusted where most of them exceed `MAX_NOISE`, or resemble no other beat by at
+  /// least `MIN_LIKENESS`.
   private static final double MAX_NOISE = 0.22;
 
   private static final double MIN_LIKENESS = 0.85;
   private static final int NOISE_REACH = 3;
 
-  /// Beats that are this much alike have no noise between them, but tall P or T waves.
+  /// If beats are this similar, the activity between them is tall P or T waves instead of noise.
   private static final double CLEAN_LIKENESS = 0.97;
 
   private final List<Lead> leads;
@@ -84,9 +85,9 @@ final class Morphology {
     this.atrial = new double[beats.size()];
   }
 
-  /// The beats of a block that begins at `startSeconds`.
+  /// Measures the beats of a block that begins at `startSeconds`.
   ///
-  /// @param lastNormal the latest normal beat of each lead by its index, which this call updates
+  /// @param lastNormal the latest normal beat template for each lead index, which this call updates
   static List<Qrs> measure(
       List<Lead> leads,
       List<Chosen> beats,
@@ -107,7 +108,8 @@ final class Morphology {
     return beat.seconds() - secondsIn(leads.get(beat.lead()), beats.get(index - 1));
   }
 
-  /// Early beats and their pauses cancel in these means, also when they come in twos or threes.
+  /// Returns running means of the intervals, in which early beats and their pauses cancel out, even
+  /// when they come in twos or threes.
   private double[] meanIntervals() {
     double[] means = new double[beats.size()];
     for (int i = 0; i < means.length; i++) {
@@ -233,7 +235,8 @@ final class Morphology {
     return Medians.of(IntStream.of(some).mapToDouble(beat -> intervals[beat]).toArray());
   }
 
-  /// Some beats of a range that are on time, or else the one at `start`.
+  /// Selects the model beats of a range from those that are on time. If there are none, returns the
+  /// beat at `start`.
   private int[] models(int from, int to, int start) {
     int[] onTime = new int[to - from];
     int count = 0;

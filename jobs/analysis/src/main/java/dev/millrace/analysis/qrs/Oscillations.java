@@ -15,7 +15,8 @@ final class Oscillations {
   private static final double LOWEST_HERTZ = 2.5;
   private static final double HIGHEST_HERTZ = 8;
 
-  /// A stretch has a window below the first leakage, and lasts while they stay below the second.
+  /// A stretch must contain a window below `CERTAIN_LEAKAGE`, and continues while the windows stay
+  /// below `MAX_LEAKAGE`.
   private static final double CERTAIN_LEAKAGE = 0.4;
 
   private static final double MAX_LEAKAGE = 0.55;

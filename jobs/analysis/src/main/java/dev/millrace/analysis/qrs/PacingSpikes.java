@@ -12,7 +12,8 @@ final class PacingSpikes {
   private static final double HALF_WIDTH_SECONDS = 0.006;
   private static final double BEAT_SECONDS = 0.1;
 
-  /// The least height of a spike: as a share of its beat, and as a multiple of the noise.
+  /// The minimum height of a spike, as a fraction of its beat's height and as a multiple of the
+  /// noise.
   private static final double SHARE_OF_BEAT = 0.08;
 
   private static final double TIMES_NOISE = 6;
@@ -54,8 +55,8 @@ final class PacingSpikes {
     return height > SHARE_OF_BEAT * trace.range(seconds - BEAT_SECONDS, seconds + BEAT_SECONDS);
   }
 
-  /// Whether the bend is nearly as large as over three times the width. That of a wave grows with
-  /// the width.
+  /// Whether a peak is an impulse, whose bend is nearly as large as when measured over three times
+  /// the width. The bend of an ordinary wave grows with the width.
   private static boolean isImpulse(double[] samples, int peak, int reach) {
     return bend(samples, peak, reach) > IMPULSE * bend(samples, peak, 3 * reach);
   }

@@ -6,12 +6,13 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Removes the P and T waves that are pointed enough to pass for beats.
+/// Removes P and T waves that are sharp enough to be mistaken for beats.
 ///
-/// Such a wave accompanies beat after beat at the same distance, which is too short for the heart
-/// to beat again.
+/// Such a wave, called a *companion*, accompanies successive beats at a constant distance that is
+/// too short for the heart to beat again.
 final class PtWaveFilter {
-  /// An early beat that recurs comes later than this after its normal beat.
+  /// A recurring early beat follows its normal beat by more than this, so a closer wave may be a
+  /// companion.
   private static final double NEAR_SECONDS = 0.34;
 
   /// Up to this distance, a wave is a companion if the pair has no other T wave.
@@ -23,17 +24,19 @@ final class PtWaveFilter {
   private static final double OPPOSITE_TO_SECONDS = 0.29;
   private static final double ALONE_SECONDS = 3;
 
-  /// A wave at least this long after a beat leaves room for the beat's T wave, which ends this long
-  /// before it.
+  /// A wave at least `AFTER_T_SECONDS` after a beat leaves room for that beat's T wave, which ends
+  /// `ONSET_SECONDS` before the wave.
   private static final double AFTER_T_SECONDS = 0.3;
 
   private static final double ONSET_SECONDS = 0.08;
   private static final double T_END_SECONDS = 0.38;
 
-  /// Up to this ratio of background to strength, such details of a wave are not noise.
+  /// Up to this ratio of background to strength, the fine details of a wave can be trusted not to
+  /// be noise.
   private static final double CLEAN = 0.1;
 
-  /// Such a T wave has this share of its beat's height, and a beat after it the second.
+  /// Minimum heights as fractions of a beat's height: `OWN_T` for its own T wave, and
+  /// `SMALLEST_BEAT` for a following wave to be a beat.
   private static final double OWN_T = 0.08;
 
   private static final double SMALLEST_BEAT = 0.5;
@@ -48,20 +51,22 @@ final class PtWaveFilter {
   /// The greatest [Shape#distance] between two waves of one kind.
   private static final double SAME_WAVE = 0.55;
 
-  /// The least one between a companion and its beat. The beats of a fast run are closer.
+  /// The minimum distance between the shapes of a companion and its beat. The beats of a fast run
+  /// are more similar than this.
   private static final double OTHER_WAVE = 0.2;
 
   /// Waves of one kind also keep within this share of the distance between the two kinds.
   private static final double OWN_KIND = 0.7;
 
-  /// A companion has at most this share of its beat's sharpness, and the second of its prominence.
+  /// A companion has at most `SHARPEST` times its beat's sharpness, and at most `SAME_KIND` times
+  /// its prominence.
   private static final double SHARPEST = 1.05;
 
   private static final double SAME_KIND = 0.85;
 
   private static final int NEARBY = 12;
 
-  /// The share of the waves of either kind that have the other one beside them.
+  /// The fraction of the waves of each kind that must be accompanied by the other kind.
   private static final double MIN_SHARE = 0.7;
 
   private static final int MIN_BEATS = 3;
@@ -84,7 +89,8 @@ final class PtWaveFilter {
     this.trace = trace;
   }
 
-  /// The waves that are beats. The companions of earlier calls are remembered.
+  /// Returns the waves that are beats, with the companions removed. Companions found in earlier
+  /// calls are remembered.
   List<Candidate> removeFrom(List<Candidate> chosen) {
     waves = chosen;
     for (int i = 0; i < waves.size(); i++) {
@@ -117,7 +123,8 @@ final class PtWaveFilter {
         .isEmpty();
   }
 
-  /// A P wave also comes alone: when its beat is blocked, or is beyond the end.
+  /// Whether a wave resembles a known companion nearby. A P wave can also occur alone, when its
+  /// beat is blocked or falls beyond the end of the block.
   private boolean isCompanion(Candidate wave) {
     return found
         .subMap(wave.seconds() - ALONE_SECONDS, wave.seconds() + ALONE_SECONDS)
@@ -211,8 +218,8 @@ final class PtWaveFilter {
         && recurs(index, beat, 1);
   }
 
-  /// In the prominence, sharpness counts more than strength, because a T wave can be taller than
-  /// its beat.
+  /// Whether a wave is blunter and less prominent than a beat. Prominence weights sharpness more
+  /// than strength, because a T wave can be taller than its beat.
   private static boolean isBlunter(Candidate wave, Candidate beat) {
     double sharpness = wave.sharpness() / beat.sharpness();
     return sharpness < SHARPEST
@@ -224,7 +231,8 @@ final class PtWaveFilter {
     return trace.range(at + T_FROM_SECONDS, at + T_TO_SECONDS) < SMALLEST_T * height(wave);
   }
 
-  /// Whether most waves like the one at `index` have such a partner, chosen as a beat or not.
+  /// Whether most waves like the one at `index` have a similar partner at the same distance,
+  /// whether or not that partner was chosen as a beat.
   private boolean recurs(int index, Candidate partner, int least) {
     Candidate wave = waves.get(index);
     double distance = partner.seconds() - wave.seconds();

@@ -1,17 +1,19 @@
 package dev.millrace.analysis.qrs;
 
-/// A heartbeat as it was measured, before it is compared with the rhythm around it.
+/// A heartbeat as measured, before it is compared with the surrounding rhythm.
 ///
-/// @param seconds the time of its largest deflection after sample 0, finer than a sample
-/// @param lead the index of the lead from which it was taken
-/// @param intervalSeconds since the beat before, measured within one lead where possible; NaN if
-///   that beat is not known
-/// @param deviation how far it is from the usual shape; above 1 it has another shape
-/// @param atrialLikeness the correlation of the place of its P wave with that of the beats nearby;
-///   NaN without a signal
-/// @param noisy whether even the best lead is too poor to trust it
-/// @param inWideTachycardia whether it is one of so many fast, wide beats that they are the local
-///   rhythm
+/// @param seconds the time of the beat's largest deflection, measured from sample 0 with sub-sample
+///   precision
+/// @param lead the index of the lead in which it was detected
+/// @param intervalSeconds the time since the previous beat, measured within one lead where
+///   possible; NaN if that beat is unknown
+/// @param deviation how far the beat's shape is from the usual one; above 1, it counts as a
+///   different shape
+/// @param atrialLikeness the correlation of the beat's P wave region with that of nearby beats; NaN
+///   without a signal
+/// @param noisy whether even the best lead is too poor for the beat to be trusted
+/// @param inWideTachycardia whether the beat is one of so many fast, wide beats that they form the
+///   local rhythm
 public record Qrs(
     double seconds,
     int lead,
@@ -21,12 +23,12 @@ public record Qrs(
     boolean noisy,
     Pacing pacing,
     boolean inWideTachycardia) {
-  /// What a beat shows of a pacemaker.
+  /// The evidence of a pacemaker in a beat.
   public enum Pacing {
     NONE,
     /// The beat is as wide as a paced beat. So is a beat with a bundle branch block.
     WIDE,
-    /// A spike comes before it.
+    /// A pacing spike precedes the beat.
     SPIKE
   }
 

@@ -5,7 +5,7 @@ import java.util.Arrays;
 /// Cuts the samples of an ECG into runs, and finds their beats. A run ends where all leads are
 /// missing or flat. Not thread-safe.
 public final class QrsFinder {
-  /// The reason of a gap in which the leads show only fast, even waves.
+  /// The gap reason for a stretch in which the leads show only a fast, regular oscillation.
   public static final String OSCILLATION = "oscillation";
 
   /// Up to this long, missing samples are bridged, because recorders mark clipped peaks as missing.
@@ -14,7 +14,8 @@ public final class QrsFinder {
   /// A value that stays the same for this long is a flat line.
   static final double FLAT_SECONDS = 2;
 
-  /// Takes beats and gaps in the order of time, up to five minutes of signal after their samples.
+  /// Receives beats and gaps in time order. They are delivered with a delay of up to five minutes
+  /// of signal.
   public interface Listener {
     void beat(Qrs beat);
 
@@ -58,8 +59,8 @@ public final class QrsFinder {
 
   /// Adds `count` samples of each lead. None may be missing or beyond the range of `float`.
   public void addAll(double[][] leads, int count) {
-    // A part is too short to contain a flat line, so only the equal samples at its ends are held
-    // back.
+    // Each part is too short to contain a whole flat line, so only the equal samples at its ends
+    // need to be held back.
     int part = (int) (FLAT_SECONDS * hertz);
     for (int from = 0; from < count; from += part) {
       int to = Math.min(count, from + part);

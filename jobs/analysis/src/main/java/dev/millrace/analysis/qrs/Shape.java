@@ -41,7 +41,8 @@ final class Shape {
     return new Shape(trace.points(seconds - (POINTS - 1) * STEP_SECONDS / 2, STEP_SECONDS, POINTS));
   }
 
-  /// The place of the P wave of a beat. Its slope is removed: the filter makes one before any beat.
+  /// The region where a beat's P wave would be. Its linear slope is removed, because the filter
+  /// introduces one before every beat.
   static Shape before(Trace trace, double seconds) {
     return withoutSlope(trace.points(seconds - P_WAVE_SECONDS, STEP_SECONDS, POINTS));
   }

@@ -5,26 +5,28 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Removes the waves that pass for beats only because no beat is near: the P waves and the noise of
-/// a ventricular standstill. It follows one lead from block to block. Not thread-safe.
+/// Removes waves that were detected as beats only because no real beat is nearby: the P waves and
+/// noise during a ventricular standstill (asystole). An instance follows one lead from block to
+/// block. Not thread-safe.
 ///
-/// The detector adapts to the largest waves nearby, so that it follows a lead that becomes small.
-/// Each run of weak waves is therefore compared with the beats on either side. See
+/// The detector adapts to the largest nearby waves, so that it can follow a lead whose amplitude
+/// drops. Each run of weak waves is therefore compared with the beats on either side of it. See
 /// `docs/design/analysis.md`.
 final class Standstills {
   /// A wave is weak below this share of the strength of the beats beside it.
   private static final double WEAK = 0.5;
 
-  /// The waves of a shorter time stay, because their loss would not make a pause.
+  /// Weak waves in a shorter period are kept, because removing them would not create a pause.
   private static final double MIN_SECONDS = 3;
 
   private static final int MODEL_BEATS = 15;
   private static final int MIN_MODEL_BEATS = 3;
 
-  /// The last beats before a standstill that has reached the end of a block.
+  /// A model of the last beats before a standstill that continues past the end of the previous
+  /// block.
   private @Nullable BeatModel carried;
 
-  /// The waves of the next block that are beats.
+  /// Filters the waves of the next block, returning those that are beats.
   List<Candidate> removeFrom(List<Candidate> waves, Trace trace) {
     List<Candidate> beats =
         new ArrayList<>(scan(scan(afterCarried(waves, trace), trace).reversed(), trace).reversed());

@@ -5,7 +5,7 @@ import java.util.BitSet;
 
 /// The samples of one lead in one block. Times are seconds from the start of the block.
 final class Trace {
-  /// The band in which a wave is placed and its shape is taken.
+  /// The frequency band used to locate a wave and measure its shape.
   private static final double LOW_HERTZ = 2;
 
   private static final double HIGH_HERTZ = 25;
@@ -17,13 +17,13 @@ final class Trace {
   /// The unfiltered samples. A missing sample has the value of the one before.
   final double[] samples;
 
-  /// The samples without the wander of the baseline and without fast noise.
+  /// The samples with baseline wander and high-frequency noise filtered out.
   final double[] wave;
 
   /// The samples at which this lead is missing or flat, while another one is not.
   final BitSet absent = new BitSet();
 
-  /// @param samples they are changed; NaN is a missing one
+  /// @param samples the raw samples, which are modified in place; NaN marks a missing sample
   Trace(double[] samples, double hertz) {
     this.hertz = hertz;
     this.samples = samples;
@@ -78,7 +78,7 @@ final class Trace {
     return points;
   }
 
-  /// The distance between the highest and the lowest sample of a time.
+  /// Returns the peak-to-peak amplitude within a time range.
   double range(double fromSeconds, double toSeconds) {
     double low = Double.POSITIVE_INFINITY;
     double high = Double.NEGATIVE_INFINITY;
@@ -89,7 +89,8 @@ final class Trace {
     return high - low;
   }
 
-  /// A flat line fills at least one of these steps, which are half as long.
+  /// A quick test for missing samples or a flat line. It checks steps of half the minimum flat
+  /// length, so any flat line fills at least one step.
   private boolean mayHaveAbsences() {
     for (double sample : samples) {
       if (Double.isNaN(sample)) {
@@ -120,7 +121,8 @@ final class Trace {
     }
   }
 
-  /// The lead goes on at its old level after an absence, because a step would look like a beat.
+  /// Fills in absences, and shifts the following samples so that the lead continues at its previous
+  /// level. A step would look like a beat.
   private void bridge() {
     double last = 0;
     double offset = Double.NaN;

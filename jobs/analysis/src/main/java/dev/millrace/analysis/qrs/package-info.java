@@ -1,7 +1,12 @@
-/// Finds the QRS complexes of an ECG of one or more leads, and measures them.
+/// Detects and measures the QRS complexes in an ECG with one or more leads. Start with `QrsFinder`.
 ///
-/// The package is pure. Time is linear and memory is bounded. No rule depends on the unit, the gain
-/// or the polarity of a lead. `docs/design/analysis.md` describes the methods.
+/// `QrsFinder` splits the samples at gaps, and `Blocks` divides them into overlapping blocks. In
+/// each lead, `Candidates` finds possible beats and `BeatDetector` chooses among them. `LeadChoice`
+/// then takes the beats from the best lead, and `Morphology` compares their shapes and produces a
+/// `Qrs` for each.
+///
+/// The package is pure, runs in linear time and uses bounded memory. No rule depends on a lead's
+/// unit, gain or polarity. `docs/design/analysis.md` describes the methods.
 @NullMarked
 package dev.millrace.analysis.qrs;
 

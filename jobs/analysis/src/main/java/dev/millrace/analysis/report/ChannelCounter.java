@@ -48,7 +48,7 @@ public final class ChannelCounter {
     lostInSum = lost;
   }
 
-  /// Adds all that another counter has counted.
+  /// Merges in the counts of another channel.
   public void add(Report.Channel other) {
     count += other.count();
     missing += other.missing();

@@ -4,19 +4,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What was found in an ECG, or in a list of RR intervals. A figure is absent if there are too few
-/// beats for it.
+/// The results of analysing an ECG or a list of RR intervals. A statistic is absent if there are
+/// too few beats to compute it.
 ///
-/// @param lead the one from which most beats were taken
+/// @param lead the lead from which most beats were taken
 /// @param samplesPerSecond 0 for a list of intervals
-/// @param meanRate beats a minute, from the mean RR interval
-/// @param noSignalStretches how many stretches have no signal
-/// @param noSignal the first [#LISTED_STRETCHES] of them
-/// @param quality absent in the reports of release 0.2.0
+/// @param meanRate beats per minute, computed from the mean RR interval
+/// @param noSignalStretches the number of stretches without a signal
+/// @param noSignal the first [#LISTED_STRETCHES] of those stretches
+/// @param quality absent in reports from release 0.2.0
 /// @param events absent up to release 0.3.0
-/// @param rate the heart rate of each second as a vital sign; absent up to release 0.4.0
+/// @param rate the heart rate of each second, as a vital sign; absent up to release 0.4.0
 /// @param atrialFibrillation absent up to release 0.4.0
-/// @param longestOscillation from its start until ordinary beats are back
+/// @param longestOscillation the longest oscillation, from its start until ordinary beats return
 public record EcgSummary(
     String lead,
     double samplesPerSecond,
@@ -60,14 +60,15 @@ public record EcgSummary(
       Optional<Double> sd1Millis,
       Optional<Double> sd2Millis) {}
 
-  /// How far the figures can be trusted. Shares are from 0 to 1.
+  /// Indicates how far the statistics can be trusted. Shares range from 0 to 1.
   ///
-  /// @param seconds the length of the ECG, with its gaps
-  /// @param usableShare of that time: it has a signal, and is not noisy
-  /// @param leftOutShare of the RR intervals: they are not part of the variability
-  /// @param irregularShare of the beats: their rhythm is too irregular to call one early
-  /// @param pacedShare of the beats: they seem to come from a pacemaker
-  /// @param fastRuns how often three or more beats in a row were early or suddenly fast
+  /// @param seconds the length of the ECG, including gaps
+  /// @param usableShare the share of that time that has a signal and is not noisy
+  /// @param leftOutShare the share of RR intervals excluded from the variability
+  /// @param irregularShare the share of beats whose rhythm is too irregular to classify them as
+  ///   early
+  /// @param pacedShare the share of beats that seem to come from a pacemaker
+  /// @param fastRuns how many times three or more consecutive beats were early or suddenly fast
   /// @param leads for each lead, the share of the beats that were taken from it
   public record Quality(
       double seconds,
@@ -78,14 +79,17 @@ public record EcgSummary(
       long fastRuns,
       Map<String, Double> leads) {}
 
-  /// What a Holter report lists. Rates are beats a minute, and are at the middle of their time.
+  /// The events that a Holter report lists. Rates are in beats per minute, and are timed at the
+  /// middle of their window.
   ///
-  /// @param pauses the times of 3 s or more between two beats, unless samples are missing there
-  /// @param longestPause the longest time between two such beats in seconds, at its start
-  /// @param lowestRate over 10 s, or over all of a shorter ECG
+  /// @param pauses the number of periods of 3 s or more between two beats, excluding those with
+  ///   missing samples
+  /// @param longestPause the longest such period in seconds, timed at its start
+  /// @param lowestRate the lowest rate over 10 s, or over the whole of a shorter ECG
   /// @param lowestMinute the lowest rate over a whole minute
-  /// @param longestRun of three or more fast beats. A sustained one goes before a longer one
-  /// @param longestVentricularRun of three or more beats with the label `V`
+  /// @param longestRun the longest run of three or more fast beats. A sustained run takes
+  ///   precedence over a longer one
+  /// @param longestVentricularRun the longest run of three or more beats labelled `V`
   public record Events(
       long ventricularBeats,
       long supraventricularBeats,
@@ -118,9 +122,9 @@ public record EcgSummary(
     }
   }
 
-  /// Fast beats in a row.
+  /// A run of consecutive fast beats.
   ///
-  /// @param rate their mean rate, at their start
+  /// @param rate the run's mean rate, timed at its start
   public record Run(long beats, double seconds, Report.Point rate) {
     /// Beats are fast above this rate.
     public static final double FAST_RATE = 100;

@@ -33,7 +33,7 @@ public final class Findings {
   private Optional<EcgSummary> ecg = Optional.empty();
   private Optional<ScriptReport> script = Optional.empty();
 
-  /// Counts rows. A row of a signal is one frame: the samples of all its channels at one time.
+  /// Counts kept rows. In a signal file, a row consists of the samples of all channels at one time.
   public void kept(long rows) {
     kept += rows;
   }
@@ -60,7 +60,7 @@ public final class Findings {
     return rejected;
   }
 
-  /// Adds a sentence for the reader. The first 100 different ones are kept.
+  /// Adds a warning for the user. Only the first 100 distinct warnings are kept.
   public void warn(String text) {
     warn(Warning.other(text));
   }
@@ -75,7 +75,8 @@ public final class Findings {
     }
   }
 
-  /// The counter of a channel. The report lists channels in the order of the first calls.
+  /// Returns the counter of a channel, creating it if needed. The report lists channels in the
+  /// order of their first use.
   public ChannelCounter channel(String name, String unit) {
     return channels.computeIfAbsent(name, _ -> new ChannelCounter(unit));
   }
@@ -88,7 +89,8 @@ public final class Findings {
     persons.add(person);
   }
 
-  /// Adds a sign that was derived from a wave. A recording with waves has only one person.
+  /// Adds a vital sign that was derived from a waveform. A recording with waveforms has only one
+  /// person.
   public void derived(String name, Report.Sign sign) {
     derived.put(name, sign);
   }
@@ -101,7 +103,8 @@ public final class Findings {
     setting = ofTemplate;
   }
 
-  /// Withholds the proposal of another template, because those that can be proposed are for adults.
+  /// Suppresses the suggestion of another template, because all templates that could be suggested
+  /// are for adults.
   public void proposeNoTemplate() {
     proposesTemplate = false;
   }
@@ -118,12 +121,12 @@ public final class Findings {
     ecg = Optional.of(summary);
   }
 
-  /// A new name for the file of a chart.
+  /// Allocates the file name for a new chart.
   public String chartFile() {
     return chartFile(chartFiles++);
   }
 
-  /// The file of the chart with a number, from 0.
+  /// Returns the file name of the chart with the given zero-based index.
   public static String chartFile(int index) {
     return "charts/" + index + ".levels";
   }
@@ -132,7 +135,8 @@ public final class Findings {
     charts.add(chart);
   }
 
-  /// The report. That of a failure has the counts of rows and the warnings, but no results.
+  /// Builds the report. The report of a failed analysis has the row counts and the warnings, but no
+  /// results.
   public Report report(String file, String template, Optional<String> failure, List<Doubt> doubts) {
     boolean done = failure.isEmpty();
     Map<String, Report.Channel> counted = new LinkedHashMap<>();

@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Guesses where a recording was made, from its signs and its period. The guess is only proposed:
-/// it changes no figure and no outcome.
+/// Guesses the setting of a recording, such as a ward or sleep, from its vital signs, time and
+/// duration. The guess is only a suggestion, and changes no statistic or outcome.
 final class LikelySetting {
   private static final double HOUR_SECONDS = 3600;
   private static final Pattern BEDTIME = Pattern.compile(".*T(?:19|2\\d|0[0-3]):.*");

@@ -34,7 +34,7 @@ public record RecordingClock(Optional<Temporal> start) {
         .format(time);
   }
 
-  /// A number of seconds as [#at] writes it. Any other time stays as it is.
+  /// Converts a number of seconds to the format of [#at]. Any other time is returned unchanged.
   public String rewrite(String time) {
     return SECONDS.matcher(time).matches() ? at(Double.parseDouble(time)) : time;
   }

@@ -10,19 +10,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The result of one recording. Always `rowsIn = kept + duplicates + rejected`.
+/// The result of analysing one recording. The row counts always satisfy `rowsIn = kept + duplicates
+/// + rejected`.
 ///
-/// @param version of this format
+/// @param version the version of the report format
 /// @param file the name of the recording's main file
-/// @param failure `what: why: what to do`; absent when the recording was analysed
-/// @param doubts the questions that must be answered first, when they are the reason for a failure
-/// @param conflicts the rejected rows that have another value for the key of a kept row
-/// @param start the date and time of second 0 in charts, when the recording has a calendar
-/// @param persons in the order of their names; one without a name when no column names persons
-/// @param checks the edition of the checks that the figures serve; absent up to release 0.3.0
-/// @param script what the lab's own script has returned, if the template names one
+/// @param failure a message in the form `what: why: what to do`; absent if the recording was
+///   analysed
+/// @param doubts the questions that must be answered first, if they caused the failure
+/// @param conflicts the number of rejected rows that have the same key as a kept row but a
+///   different value
+/// @param start the date and time of second 0 in the charts, if the recording has calendar dates
+/// @param persons sorted by name; a single unnamed person if no column identifies persons
+/// @param checks the version of the checks that the statistics were computed for; absent up to
+///   release 0.3.0
+/// @param script the results of the lab's own script, if the template names one
 /// @param setAside for each person, the rejected rows that have abnormal values
-/// @param setting that of the template; absent up to release 0.4.0
+/// @param setting the template's setting; absent up to release 0.4.0
 /// @param proposedTemplate a built-in template that seems to fit the recording better
 /// @param warningInfo the warnings with their codes and details; empty up to release 0.6.0
 public record Report(
@@ -49,15 +53,16 @@ public record Report(
     Optional<Template.Setting> setting,
     Optional<String> proposedTemplate,
     List<Warning> warningInfo) {
-  /// The edition of the checks. A report of an earlier one can't show that nothing stands out.
+  /// The current version of the checks. A report from an earlier version can't have the outcome
+  /// that nothing stands out.
   public static final int CHECKS = 4;
 
   public static final String FILE = "report.json";
 
-  /// The words of a warning with the code [Warning#INFERRED].
+  /// The phrase used in warnings with the code [Warning#INFERRED].
   public static final String BY_VALUES = ", by its values";
 
-  /// No report is larger.
+  /// The maximum size of a report.
   public static final int MAX_BYTES = 64 << 20;
 
   public static final String NOTICE =
@@ -65,17 +70,18 @@ public record Report(
 
   /// Rejected rows that might have changed the outcome.
   ///
-  /// @param person empty if the rows name none of the persons
-  /// @param line of the first such row
-  /// @param values its abnormal values, such as `HR 142, SpO2 81`
+  /// @param person empty if the rows name no known person
+  /// @param line the line number of the first such row
+  /// @param values that row's abnormal values, such as `HR 142, SpO2 81`
   public record SetAside(String person, long rows, long line, String values) {}
 
-  /// The values of one sign or lead in the kept rows.
+  /// Statistics for the values of one vital sign or lead in the kept rows.
   ///
-  /// @param count the values that were kept
-  /// @param missing the values that were due, but that the file does not have
-  /// @param dropped the values that were left out: impossible ones, and texts
-  /// @param flagged the values that were kept although they are outside the range
+  /// @param count the number of values that were kept
+  /// @param missing the number of values that were expected but are not in the file
+  /// @param dropped the number of values that were discarded because they are impossible or are
+  ///   text
+  /// @param flagged the number of values that were kept although they are out of range
   public record Channel(
       String unit,
       long count,
@@ -88,15 +94,18 @@ public record Report(
 
   /// The vital signs of one person.
   ///
-  /// @param news2 absent when the template asks for no score
-  /// @param from the time of the first row, as the CSV files write it
-  /// @param seconds from the first row until the last value ceases to hold
-  /// @param frozen the longest time in which no sign changes, if that suggests a fault
-  /// @param zeros the worst stretch in which a sign reads 0, unless it looks like a loose sensor
-  /// @param together the worst stretch in which several signs have points of NEWS2
-  /// @param oxygen the highest flow in litres a minute. A share counts as the flow that gives it
-  /// @param notes the columns of alarms or notes that have any text, but no critical alarm
-  /// @param alarm the cells that name a critical alarm, with the first one's text
+  /// @param news2 absent if the template asks for no score
+  /// @param from the time of the first row, formatted as in the CSV files
+  /// @param seconds the time from the first row until the last value expires
+  /// @param frozen the longest period in which no vital sign changes, if that suggests a device
+  ///   fault
+  /// @param zeros the worst stretch in which a vital sign reads 0, unless it looks like a loose
+  ///   sensor
+  /// @param together the worst stretch in which several vital signs score NEWS2 points
+  /// @param oxygen the highest oxygen flow in litres per minute. A concentration counts as the flow
+  ///   that would produce it
+  /// @param notes the alarm or note columns that contain text, but no critical alarm
+  /// @param alarm the cells that name a critical alarm, with the text of the first
   /// @param supplies the numeric columns that were searched for `oxygen`
   public record Person(
       String name,
@@ -137,14 +146,14 @@ public record Report(
     }
   }
 
-  /// The worst stretch in which a sign reads 0.
+  /// The worst stretch in which a vital sign reads 0.
   ///
-  /// @param allSeconds the length of this stretch and the sign's other ones
+  /// @param allSeconds the total length of all such stretches for this sign
   public record Zeros(String sign, Stretch stretch, double allSeconds, Context context) {
     public static final Comparator<Zeros> WORST_LAST =
         Comparator.comparing(Zeros::context).thenComparingDouble(one -> one.stretch().seconds());
 
-    /// What speaks against a loose sensor, the weakest evidence first.
+    /// The evidence that the zeros are not just a loose sensor, ordered from weakest to strongest.
     public enum Context {
       LOOSE_SENSOR,
       TOO_LONG,
@@ -158,21 +167,21 @@ public record Report(
     }
   }
 
-  /// A stretch in which some signs together have at least `points` of NEWS2.
+  /// A stretch in which several vital signs together score at least `points` NEWS2 points.
   public record Together(Severity severity, int points, List<String> signs, Stretch stretch) {}
 
-  /// The course of one vital sign.
+  /// The statistics and events of one vital sign over time.
   ///
-  /// @param below the number of values under the lower limit
-  /// @param above the number of values over the upper limit
+  /// @param below the number of values below the lower limit
+  /// @param above the number of values above the upper limit
   /// @param trendPerHour the slope of the least-squares line
-  /// @param worstEpisodes the worst one first: up to 20 for each limit, and after the first 256
-  ///   signs of a recording one
-  /// @param offScale the cells that say without a usable number that the device's scale was left,
-  ///   such as `LO`, or that name an alarm, such as `ASYSTOLE`
-  /// @param oximetry only for an SpO2
-  /// @param spotChecks true if most values are too far apart to tell how long they held
-  /// @param sparkline only for a sign with limits among the first 256
+  /// @param worstEpisodes sorted worst first. There are up to 20 for each limit, or only one after
+  ///   the first 256 signs of a recording
+  /// @param offScale the number of cells without a usable number that indicate an off-scale
+  ///   reading, such as `LO`, or an alarm, such as `ASYSTOLE`
+  /// @param oximetry present only for SpO2
+  /// @param spotChecks true if most values are too far apart to tell how long they lasted
+  /// @param sparkline present only for signs that have limits and are among the first 256
   public record Sign(
       Channel values,
       long gaps,
@@ -209,7 +218,7 @@ public record Report(
           && Episode.addUp(secondsBeyond(low), shareBeyond(low));
     }
 
-    /// Returns one of the episodes with the severity of the finding that it is part of.
+    /// Returns an episode with its severity raised to that of the finding to which it contributes.
     public Episode asJudged(Episode one) {
       return addsUp(one.low)
           ? new Episode(
@@ -224,11 +233,11 @@ public record Report(
     }
   }
 
-  /// What a sign has in place of values.
+  /// Describes where a vital sign has no usable values.
   ///
-  /// @param gap the longest time without a usable value, if it is too long to pass over
-  /// @param unreadable the cells that may be a value but can't be read, with the first one's text
-  /// @param words the first five different texts that count as `offScale`
+  /// @param gap the longest period without a usable value, if it is too long to ignore
+  /// @param unreadable the cells that may be values but can't be parsed, with the text of the first
+  /// @param words the first five distinct texts that count as `offScale`
   /// @param cutOff the last value before a gap or the end, if it is far beyond a limit
   public record Lapses(
       Optional<Stretch> gap,
@@ -236,28 +245,29 @@ public record Report(
       List<Quote> words,
       Optional<Point> cutOff) {}
 
-  /// A part of a recording.
+  /// A period within a recording.
   ///
-  /// @param from its value is 0
+  /// @param from the start of the period; its `value` is always 0
   public record Stretch(Point from, double seconds, boolean untilEnd) {}
 
-  /// The text of some cells.
+  /// Text quoted from the recording, with the number of cells that it stands for.
   ///
-  /// @param first its value is 0, unless the text stands for a number
+  /// @param first the time of the first such cell; its `value` is 0 unless the text represents a
+  ///   number
   public record Quote(String text, long cells, Point first) {}
 
-  /// A value at its time.
+  /// A value and its time.
   ///
-  /// @param seconds its place in the charts
-  /// @param time as the CSV files write it
+  /// @param seconds the time on the charts' axis
+  /// @param time the time formatted as in the CSV files
   public record Point(double value, double seconds, String time) {}
 
-  /// Consecutive values beyond a limit.
+  /// A run of consecutive values beyond a limit.
   ///
-  /// @param low whether they are under the limit, and not over it
-  /// @param fromSeconds the place of the first value in the charts
-  /// @param seconds how long the values hold. A spot check adds nothing
-  /// @param area in the sign's unit times minutes
+  /// @param low whether the values are below the limit, as opposed to above it
+  /// @param fromSeconds the time of the first value on the charts' axis
+  /// @param seconds how long the values lasted. A spot check adds no time
+  /// @param area the area beyond the limit, in the sign's unit times minutes
   public record Episode(
       Severity severity,
       boolean low,
@@ -273,30 +283,31 @@ public record Report(
             .thenComparingDouble(episode -> Math.abs(episode.worst.value / episode.limit - 1))
             .reversed();
 
-    /// Whether mild episodes of this length in all, and this share of the time, call for a look.
+    /// Whether mild episodes with this total duration and this share of the time together need
+    /// review.
     public static boolean addUp(double seconds, double share) {
       return seconds >= 900 || share >= 0.05;
     }
   }
 
-  /// The usual figures of an oximetry. Its indexes of desaturations are in the [Burden].
+  /// The standard oximetry statistics. The desaturation indexes are in [Burden].
   ///
-  /// @param t90Minutes the time under 90 %, whatever the limit is
-  /// @param t90Share the same as a share of the time with values, from 0 to 1
-  /// @param histogram the whole percents that occur, in rising order. Empty after the first 256
-  ///   signs of a recording
+  /// @param t90Minutes the time below 90 %, regardless of the configured limit
+  /// @param t90Share that time as a share of the time with values, from 0 to 1
+  /// @param histogram the whole percentages that occur, in ascending order. Empty after the first
+  ///   256 signs of a recording
   public record Oximetry(double t90Minutes, double t90Share, List<Bin> histogram) {}
 
   /// The time in which a saturation was at least `percent`, and under the next whole percent.
   public record Bin(int percent, double seconds) {}
 
-  /// How long and how far a sign was beyond its limits. The figures of a limit that the sign does
-  /// not have are absent.
+  /// How long and how far a vital sign was beyond its limits. The statistics for a limit that the
+  /// sign does not have are absent.
   ///
-  /// @param seconds the time that has values
+  /// @param seconds the total time that has values
   /// @param areaBelow in the sign's unit times minutes
-  /// @param desaturations3PerHour falls by 3 points or more; only for an SpO2 that is measured
-  ///   often enough
+  /// @param desaturations3PerHour the rate of desaturations of 3 points or more; present only for
+  ///   an SpO2 that is measured often enough
   public record Burden(
       double seconds,
       Optional<Double> low,

@@ -11,9 +11,9 @@ import java.util.Optional;
 /// @param environment the version of its environment
 /// @param runs one for each person of the report, or one without a name
 public record ScriptReport(ObjectRef file, Optional<ObjectRef> environment, List<Run> runs) {
-  /// The result for one person. One that has failed has nothing else.
+  /// The script's result for one person. A failed run has no figures, findings or pictures.
   ///
-  /// @param findings the worst one first
+  /// @param findings sorted worst first
   public record Run(
       String person,
       Optional<String> failure,
@@ -35,7 +35,8 @@ public record ScriptReport(ObjectRef file, Optional<ObjectRef> environment, List
   /// @param file its path in the recording's folder
   public record Picture(String file, String title) {}
 
-  /// The result for a person, or without one that of a recording that has only waveforms.
+  /// Returns the result for a person or, if `person` is empty, for a recording that has only
+  /// waveforms.
   public Run of(Optional<Report.Person> person) {
     String name = person.map(Report.Person::name).orElse("");
     return runs.stream()
@@ -44,7 +45,7 @@ public record ScriptReport(ObjectRef file, Optional<ObjectRef> environment, List
         .orElseGet(() -> Run.failed(name, "it did not run for this person"));
   }
 
-  /// The file of the picture with a number, from 0.
+  /// Returns the file name of the picture with the given zero-based index.
   public static String pictureFile(int index) {
     return "pictures/" + index + ".png";
   }

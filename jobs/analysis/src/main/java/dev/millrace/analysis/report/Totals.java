@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The sums over several recordings: the `report.json` next to their folders. Counts and channels
-/// are those of the recordings that are done.
+/// The totals over several recordings, stored as the `report.json` next to their folders. Counts
+/// and channels include only the recordings that were analysed successfully.
 ///
-/// @param warnings the first 1,000, each after the name of its recording
-/// @param leftOut the files of folders that belong to no recording, each with the reason
+/// @param warnings the first 1,000 warnings, each prefixed with the name of its recording
+/// @param leftOut the files in the folders that belong to no recording, each with the reason
 public record Totals(
     int version,
     long done,

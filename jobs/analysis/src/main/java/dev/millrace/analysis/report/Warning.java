@@ -11,7 +11,8 @@ import java.util.TreeMap;
 /// @param code one of the constants of this class. A reader treats an unknown code like [#OTHER]
 /// @param text the same text as in [Report#warnings]
 public record Warning(String code, String text, Map<String, String> details) {
-  /// Counts single values or rows, which are judged by their share instead.
+  /// The warning counts individual values or rows. These are judged by their share instead of by
+  /// the warning.
   public static final String COUNTED = "counted";
 
   /// The meaning or the unit of a column was guessed, and its values support the guess.
@@ -25,7 +26,8 @@ public record Warning(String code, String text, Map<String, String> details) {
 
   public static final String TOO_MANY_CHARTS = "too-many-charts";
 
-  /// Puts figures of the ECG into words. The figures themselves are judged.
+  /// The warning restates statistics of the ECG. The statistics themselves are judged instead of
+  /// the warning.
   public static final String ECG_FIGURES = "ecg-figures";
 
   /// Any other warning. It prevents the outcome that nothing stands out.

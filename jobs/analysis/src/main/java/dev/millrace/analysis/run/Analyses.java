@@ -28,17 +28,17 @@ public final class Analyses {
   private final Millrace millrace;
   private final VolunteerUse volunteers;
 
-  /// Makes a view whose new analyses use volunteers as `volunteers` says.
+  /// Creates a view whose new analyses use volunteer PCs as specified by `volunteers`.
   public Analyses(Millrace millrace, VolunteerUse volunteers) {
     this.millrace = millrace;
     this.volunteers = volunteers;
   }
 
-  /// Starts the analysis of a recording, and returns at once. An earlier answer for the same files
-  /// and template is reused.
+  /// Starts the analysis of a recording, and returns immediately. An earlier result for the same
+  /// files and template is reused.
   ///
-  /// @param path the folder for the result, without a final `/`
-  /// @param inputs the main file first
+  /// @param path the folder for the result, without a trailing `/`
+  /// @param inputs the recording's files, with the main file first
   public Analysis start(
       BucketName bucket, String path, List<AnalysisOperations.Input> inputs, Template template) {
     return millrace.call(
@@ -51,7 +51,8 @@ public final class Analyses {
             Optional.of(volunteers).filter(VolunteerUse::wanted)));
   }
 
-  /// The job that analyses a recording. Without a place, its files are kept among the results.
+  /// Returns the job that analyses a recording. If no bucket and path are given, its files are kept
+  /// with other job results.
   public static Jobs.JobRequest job(
       List<AnalysisOperations.Input> inputs,
       Template template,
@@ -83,12 +84,13 @@ public final class Analyses {
         List.of());
   }
 
-  /// The analyses whose `BUCKET/PATH` begins with a text, in that order.
+  /// Lists the analyses whose `BUCKET/PATH` begins with `under`, sorted by that name.
   public List<Analysis> list(String under) {
     return select(Optional.of(under).filter(text -> !text.isEmpty()), Optional.empty());
   }
 
-  /// The analyses that have read a file, or with a final `/` any file of a folder.
+  /// Lists the analyses that have read a file or, if the key ends with `/`, any file in that
+  /// folder.
   public List<Analysis> dependingOn(BucketName bucket, String keyOrFolder) {
     return select(Optional.empty(), Optional.of(bucket + "/" + keyOrFolder));
   }
@@ -115,7 +117,7 @@ public final class Analyses {
             new AnalysisOperations.OfResult(bucket, new ObjectKey(path)));
   }
 
-  /// The report in the folder of a result. NO_SUCH_KEY while there is none.
+  /// Reads the report in a result's folder. Fails with NO_SUCH_KEY if there is none yet.
   public static Report report(Files files, BucketName bucket, String path) {
     var file =
         StoredSource.of(files, ObjectRef.current(bucket, new ObjectKey(path + "/" + Report.FILE)));

@@ -37,7 +37,7 @@ public final class Recordings {
   private static final Pattern ENDING =
       Pattern.compile("(?i)(?<=[^./])(?:\\.[a-z]{2,4})?(?:\\.gz|\\.zst)?$");
 
-  /// This many files that are left out are opened, to name their formats.
+  /// The maximum number of skipped files that are opened to identify their format.
   private static final int MAX_OPENED = 100;
 
   /// The files that are not main files, by their whole paths.
@@ -45,20 +45,20 @@ public final class Recordings {
 
   private final Map<String, Candidate> candidates = new LinkedHashMap<>();
 
-  /// A recording with all its files, the main one first.
+  /// A recording with all its files, the main file first.
   ///
-  /// @param name of the folder for its result
-  /// @param place the whole path of the main file
+  /// @param name the name of the folder for its result
+  /// @param place the full path of the main file
   public record Found(String name, String place, List<Source> files) {
     /// The template with the settings for this recording.
     public Template template(Template given) {
       return given.forFile(place);
     }
 
-    /// Completes a template for this recording. That reads the first rows of a table, and more only
-    /// while they leave something open.
+    /// Completes a template for this recording. This reads the first rows of a table, and reads
+    /// further only while something is undetermined.
     ///
-    /// @throws BadRecording when it can't be analysed
+    /// @throws BadRecording if the recording can't be analysed
     public Proposal propose(Template given, Layout.Depth depth) {
       try {
         return Signals.isMain(files.getFirst().name())
@@ -69,7 +69,8 @@ public final class Recordings {
       }
     }
 
-    /// The questions that must be answered first. A file that can't be read has none: it fails.
+    /// Returns the questions that must be answered before the analysis. An unreadable file has
+    /// none, because its analysis will simply fail.
     public List<Doubt> doubts(Template given) {
       try {
         return propose(given, Layout.Depth.QUESTIONS).doubts();
@@ -90,7 +91,7 @@ public final class Recordings {
         && (TableFile.isTable(fileName) || Signals.isMain(fileName));
   }
 
-  /// The name of a recording: its path without the endings.
+  /// Returns the name of a recording, which is its path without file extensions.
   public static String nameOf(String path) {
     return ENDING.matcher(path).replaceFirst("");
   }
@@ -173,7 +174,7 @@ public final class Recordings {
             .forEach(files::add);
       }
     } catch (BadRecording e) {
-      // Its job finds the same, and reports it.
+      // Ignore the error here. The recording's job will run into it too, and report it.
     }
     candidates.putIfAbsent(place, new Candidate(place, path, files));
   }
@@ -199,8 +200,8 @@ public final class Recordings {
         });
   }
 
-  /// The recordings, by name. Those whose names would be equal keep their endings, and if that is
-  /// not enough, the folders in which they differ.
+  /// Returns the recordings, sorted by name. If names would collide, the file extensions are kept
+  /// and, if that is not enough, so are the folders in which the paths differ.
   public List<Found> found() {
     Set<String> parts = parts();
     List<Candidate> mains =
@@ -228,7 +229,8 @@ public final class Recordings {
     return found;
   }
 
-  /// The length of the folder that holds all candidates with the path of this one.
+  /// Returns the length of the common parent folder of all candidates that have the same relative
+  /// path as `one`.
   private static int sharedFolder(Candidate one, List<Candidate> all) {
     List<String> places =
         all.stream()
@@ -244,7 +246,7 @@ public final class Recordings {
     return end;
   }
 
-  /// The whole paths of the files that belong to the main file of another.
+  /// Returns the full paths of the secondary files of all recordings.
   private Set<String> parts() {
     Set<String> parts = new HashSet<>();
     for (Candidate one : candidates.values()) {

@@ -23,10 +23,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The files of one run of a script, read and checked. Its texts are printable and short. Pure.
+/// The parsed and validated output files of one run of a script. Its strings are printable and
+/// short. Pure.
 ///
-/// @param pictures the names of its PNG files. A format that can have scripts, such as SVG, is
-///   refused
+/// @param pictures the names of the PNG files. Formats that can contain scripts, such as SVG, are
+///   rejected
 record ScriptOutput(List<Figure> figures, List<Finding> findings, List<String> pictures) {
   private static final String FIGURES = "figures.csv";
   private static final String FINDINGS = "findings.csv";
@@ -41,7 +42,7 @@ record ScriptOutput(List<Figure> figures, List<Finding> findings, List<String> p
   /// The signature of a PNG file, and the start of its first chunk. Width and height follow.
   private static final String PNG_START = "89504e470d0a1a0a0000000d49484452";
 
-  /// The files are not as the manual describes them.
+  /// Thrown when the files do not have the format that the manual describes.
   static final class Invalid extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -50,7 +51,8 @@ record ScriptOutput(List<Figure> figures, List<Finding> findings, List<String> p
     }
   }
 
-  /// An unknown file is refused, because a misspelt `findings.csv` must not pass for no findings.
+  /// Parses the files. Unknown files are rejected, so that a misspelt `findings.csv` is not
+  /// mistaken for an absence of findings.
   static ScriptOutput of(Map<String, Bytes> files) throws Invalid {
     List<String> pictures = new ArrayList<>();
     for (Map.Entry<String, Bytes> file : files.entrySet()) {

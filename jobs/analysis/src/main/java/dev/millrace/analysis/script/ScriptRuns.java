@@ -20,17 +20,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/// Runs a script once for each person of one recording, over that person's cleaned rows. A failure
-/// of the script is a part of the report, so that the built-in findings stay. Not thread-safe. See
-/// decision 172.
+/// Runs a script once for each person in a recording, over that person's cleaned rows. A script
+/// failure is recorded in the report instead of failing the job, so that the built-in findings are
+/// kept. Not thread-safe. See decision 172.
 public final class ScriptRuns {
   public static final String CLEANED = "cleaned.csv";
 
   private static final int MAX_PERSONS = 1000;
   private static final int MAX_PICTURES = 1000;
 
-  /// When the first this many runs have failed, the script is at fault, and the others are left
-  /// out.
+  /// If this many runs fail at the start, the script is assumed to be broken and the remaining runs
+  /// are skipped.
   private static final int HOPELESS_RUNS = 5;
 
   private final Script script;
@@ -44,9 +44,10 @@ public final class ScriptRuns {
     this.context = context;
   }
 
-  /// Adds the pictures to the output, whose `cleaned.csv` must be complete.
+  /// Runs the script and adds its pictures to the output. The output's `cleaned.csv` must already
+  /// be complete.
   ///
-  /// @param persons the names in the report
+  /// @param persons the names of the persons in the report
   public ScriptReport run(List<String> persons) throws IOException {
     EncryptedSpool cleaned = output.files().get(CLEANED);
     String first = persons.stream().findFirst().orElse("");

@@ -9,12 +9,13 @@ import java.util.regex.Pattern;
 ///
 /// @param durationSeconds NaN if it has none
 record Annotation(double seconds, double durationSeconds, String text) {
-  /// A list has an onset, perhaps a duration, and texts that each end with the character 20.
+  /// Matches an EDF+ annotation list: an onset, an optional duration, and texts that each end with
+  /// byte 20.
   private static final Pattern LIST =
       Pattern.compile(
           "(?<![^\\x00])([-+]\\d{1,10}(?:\\.\\d*+)?)(?:\\x15(\\d{1,10}(?:\\.\\d*+)?))?\\x14([^\\x00]*+)");
 
-  /// The annotations in the bytes that one data record has for them.
+  /// Parses the annotations in one data record.
   ///
   /// @param originSeconds the onset that becomes second 0
   static List<Annotation> parse(String lists, double originSeconds) {

@@ -2,7 +2,7 @@ package dev.millrace.analysis.signal;
 
 import dev.millrace.tables.Source;
 
-/// The bytes of a file from a position on. Not thread-safe.
+/// A buffered sequential reader for a file, starting at a given offset. Not thread-safe.
 final class ByteInput {
   private final Source source;
   private final int bufferBytes;

@@ -4,10 +4,11 @@ import java.util.regex.Pattern;
 
 /// One signal of a recording.
 ///
-/// @param samplesPerFrame they are evenly spaced, and the first is at the start of the frame
-/// @param resolution the smallest difference between two of its values
+/// @param samplesPerFrame the number of samples in a frame. They are evenly spaced, and the first
+///   is at the start of the frame
+/// @param resolution the smallest difference between two of the signal's values
 record Channel(String name, String unit, int samplesPerFrame, double resolution) {
-  /// The unit of a signal that is not calibrated: steps of the converter.
+  /// The unit of an uncalibrated signal: analog-to-digital converter steps.
   static final String STEPS = "adu";
 
   private static final Pattern VOLTS = Pattern.compile("(?i)[munµμ]?v(?:olts?)?|" + STEPS);
@@ -31,8 +32,9 @@ record Channel(String name, String unit, int samplesPerFrame, double resolution)
     return VOLTS.matcher(unit).matches() || RAW.matcher(unit).matches();
   }
 
-  /// The value that a monitor showed: the number with the fewest decimals within half a step of the
-  /// sample. An odd scale stores 100 as 100.0007, which would be beyond a limit of 100.
+  /// Recovers the value that the monitor displayed, as the number with the fewest decimals within
+  /// half a step of the sample. An awkward scale may store 100 as 100.0007, which would exceed a
+  /// limit of 100.
   double shown(double sample) {
     double thousandths = resolution * 1000;
     if (Math.abs(thousandths - Math.rint(thousandths)) > 1e-9 * thousandths) {

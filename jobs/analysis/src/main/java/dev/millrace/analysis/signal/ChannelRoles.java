@@ -19,7 +19,8 @@ import java.util.stream.IntStream;
 /// Decides for each channel, from its name, unit, rate and values, whether it is a lead of an ECG,
 /// a vital sign, or another waveform.
 final class ChannelRoles {
-  /// A recording without a faster channel has measurements, whatever their names.
+  /// If no channel is faster than this, all channels are treated as measurements, regardless of
+  /// their names.
   static final double FASTEST_TREND_HERTZ = 10;
 
   private static final Pattern UNNAMED = Pattern.compile("(?:.*signal|sig|channel|ch|col)?\\d*");
@@ -38,7 +39,7 @@ final class ChannelRoles {
   private final List<Integer> leads;
   private final List<Integer> signs;
 
-  /// @param channels those of the reader, with names that differ
+  /// @param channels the reader's channels, renamed so that their names are unique
   /// @throws BadRecording if the template asks for a lead that the recording does not have
   ChannelRoles(
       String file,
@@ -126,7 +127,8 @@ final class ChannelRoles {
     }
   }
 
-  /// A waveform often has the name of the sign that is derived from it, such as RESP.
+  /// Finds the channels that are vital signs. Their values are checked too, because a waveform
+  /// often has the name of the sign derived from it, such as RESP.
   private List<Integer> findSigns(List<Integer> allLeads) throws IOException {
     IntPredicate known = i -> template.column(channels.get(i).name()).isPresent();
     Preview preview = new Preview(reader, where(known.and(i -> hertz(i) > 1)));

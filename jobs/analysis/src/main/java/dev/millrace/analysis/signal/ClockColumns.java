@@ -15,14 +15,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/// Gives a table whose times are seconds a further column for each, with the time on the clock.
+/// Adds wall-clock time columns to a result table whose times are in seconds, one for each time
+/// column.
 final class ClockColumns {
   private static final Map<String, String> ADDED =
       Map.of("from", "from_clock", "to", "to_clock", "time", "clock", Signals.TIME, "Clock");
 
   private ClockColumns() {}
 
-  /// Replaces a file of the output, if it has that file.
+  /// Rewrites an output file with the added columns, if the file exists.
   static void add(Output output, String file, RecordingClock clock) throws IOException {
     EncryptedSpool old = output.files().remove(file);
     if (old == null) {

@@ -32,7 +32,8 @@ final class EdfAnnotations {
     return any ? (source.sizeBytes() - header.bytes()) / recordBytes : 0;
   }
 
-  /// The seconds from the header's start to a data record, counted from 0, or NaN.
+  /// Returns the onset of a data record in seconds after the header's start time, or NaN. Records
+  /// are numbered from 0.
   double onset(long record) {
     Matcher onset = ONSET.matcher(lists(record));
     double seconds = onset.lookingAt() ? Double.parseDouble(onset.group(1)) : Double.NaN;

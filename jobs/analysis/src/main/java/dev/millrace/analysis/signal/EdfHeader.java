@@ -36,7 +36,7 @@ record EdfHeader(
       Pattern.compile("(\\d\\d)\\D(\\d\\d)\\D(\\d\\d)(\\d\\d)\\D(\\d\\d)\\D(\\d\\d)");
   private static final Pattern YEAR = Pattern.compile("Startdate \\d\\d-\\w{3}-(\\d{4})");
 
-  /// A number of its ranges that can't be read is NaN.
+  /// The header of one signal. A range bound that can't be parsed is NaN.
   record Signal(
       String label,
       String unit,
@@ -49,7 +49,7 @@ record EdfHeader(
       return label.equals("EDF Annotations") || label.equals("BDF Annotations");
     }
 
-    /// The units of one digital step.
+    /// The size of one digital step, in physical units.
     double step() {
       return (physicalMax - physicalMin) / (digitalMax - digitalMin);
     }
@@ -115,8 +115,8 @@ record EdfHeader(
     return header;
   }
 
-  /// Two digits stand for 1985 to 2084. EDF+ repeats the date with the whole year, or has an X
-  /// there if the date is not known.
+  /// Parses the start date and time. A two-digit year means 1985 to 2084. EDF+ repeats the date
+  /// with the full year, or has an X there if the date is unknown.
   private static Optional<LocalDateTime> start(String fixed) {
     Matcher start = START.matcher(fixed.substring(168, 184).replace("yy", "00"));
     if (!start.matches() || fixed.startsWith("Startdate X", 88)) {

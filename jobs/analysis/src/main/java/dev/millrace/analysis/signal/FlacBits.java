@@ -37,7 +37,7 @@ final class FlacBits {
     return (unsigned(count) << (Integer.SIZE - count)) >> (Integer.SIZE - count);
   }
 
-  /// The number of zeros before the next one.
+  /// Reads a unary code: the number of 0 bits before the next 1 bit.
   int unary() throws DataFormatException {
     int zeros = 0;
     while (unsigned(1) == 0) {

@@ -83,7 +83,8 @@ final class FlacDecoder {
     return block[channel][index];
   }
 
-  /// Decodes a block, and returns its samples for each channel: 0 at the end, or if it is damaged.
+  /// Decodes the next block, and returns the number of samples per channel. Returns 0 at the end of
+  /// the file, or if the block is damaged.
   int nextBlock() {
     if (in.ended()) {
       return 0;
@@ -175,7 +176,8 @@ final class FlacDecoder {
     }
   }
 
-  /// The errors of the predictor are in partitions. Each has a Rice code, or plain numbers.
+  /// Reads the predictor's residuals. They are stored in partitions, each either Rice-coded or as
+  /// plain numbers.
   private void readResidual(int[] samples, int order) throws DataFormatException {
     int parameterBits = 4 + in.unsigned(2);
     int partitions = 1 << in.unsigned(4);

@@ -7,10 +7,10 @@ import java.util.stream.IntStream;
 
 /// Turns frames into rows. A row is a time at which at least one channel has a sample.
 final class FrameRows {
-  /// In a row, the place of a channel that has no sample at this time. It is not a missing value.
+  /// Marks a channel that has no sample at a row's time. This is different from a missing value,
+  /// which is NaN.
   static final double NOT_DUE = Double.POSITIVE_INFINITY;
 
-  /// Takes rows.
   interface Target {
     /// Takes the next row.
     ///
@@ -22,7 +22,8 @@ final class FrameRows {
   private final int[] starts;
   private final double frameSeconds;
 
-  /// The times of the rows, as shares of a frame. Equal fractions divide to the same `double`.
+  /// The times of the rows, as fractions of a frame. Equal fractions always yield the same
+  /// `double`.
   private final double[] shares;
 
   private final int[] taken;
@@ -56,7 +57,7 @@ final class FrameRows {
     return shares.length;
   }
 
-  /// The decimals of a second that keep the times of the rows apart.
+  /// Returns the number of decimal places needed to keep the rows' times distinct.
   int timeDecimals() {
     double least = 1 - shares[shares.length - 1];
     for (int i = 1; i < shares.length; i++) {

@@ -14,7 +14,7 @@ import java.nio.ByteOrder;
 final class NumberRows {
   private static final int MAX_DECIMALS = 18;
 
-  /// The room for any `double` without an exponent, and a separator.
+  /// Enough space for any `double` written without an exponent, plus a separator.
   private static final int LONGEST_CELL_BYTES = 400;
 
   private static final VarHandle WORDS =
@@ -26,8 +26,8 @@ final class NumberRows {
   /// Holds the same powers, so that no cell converts one.
   private static final double[] SCALES = new double[POWERS.length];
 
-  /// Holds the three digits of each number, the first in the lowest byte. The highest byte counts
-  /// those that remain without the zeros at the end.
+  /// The three ASCII digits of each number below 1,000, with the first digit in the lowest byte.
+  /// The highest byte holds the number of digits left after removing trailing zeros.
   private static final int[] TAILS = new int[1000];
 
   static {
@@ -46,12 +46,13 @@ final class NumberRows {
   private final byte[] buffer = new byte[1 << 16];
   private int length;
 
-  // A converter has few values, so the texts of the last ones are kept, in 8 bytes each.
+  // An ADC produces few distinct values, so the text of recent ones is cached, in 8 bytes each.
   private final long[] knownKeys = new long[KNOWN];
   private final long[] knownTexts = new long[KNOWN];
   private final byte[] knownLengths = new byte[KNOWN];
 
-  // Times rise slowly, so all but their last three digits are mostly those of the row before.
+  // Times increase slowly, so all but their last three digits can usually be copied from the
+  // previous row.
   private long headFrom;
   private int headDecimals = -1;
   private long headText;
@@ -73,7 +74,8 @@ final class NumberRows {
         : value;
   }
 
-  /// Rounds all values, if all are numbers from `min` to `max`. Otherwise it changes none.
+  /// Rounds all values and returns true if they are all numbers between `min` and `max`. Otherwise,
+  /// returns false and changes nothing.
   static boolean roundAll(double[] values, int count, int decimals, double min, double max) {
     if (decimals > MAX_DECIMALS) {
       return false;

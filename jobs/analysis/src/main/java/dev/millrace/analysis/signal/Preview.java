@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 
-/// The first half minute of some channels, to tell what they are. Each begins where its value first
-/// changes, because sensors are often attached after the start.
+/// Reads the first 30 seconds of some channels in order to classify them. Each channel starts where
+/// its value first changes, because sensors are often attached after the recording starts.
 final class Preview implements SignalReader.Frames {
   private static final double SECONDS = 30;
   private static final double LONGEST_WAIT_SECONDS = 3600;

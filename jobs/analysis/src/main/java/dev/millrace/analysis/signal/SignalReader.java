@@ -27,7 +27,7 @@ interface SignalReader {
   /// Passes on all frames in the order of time. It can be called several times.
   void read(Frames frames) throws IOException;
 
-  /// Takes what a reader finds.
+  /// Receives the frames that a reader produces.
   interface Frames {
     /// Takes the next frame.
     ///

@@ -12,10 +12,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
-/// Blanks the parts of WFDB records and EDF files that describe the patient. The analysis does not
-/// read them, and no file changes its size.
+/// Blanks the parts of WFDB records and EDF files that identify the patient. The analysis does not
+/// use those parts, and file sizes are unchanged.
 public final class SignalRedaction {
-  /// The fields `patient` and `recording` of EDF.
+  /// The offsets of the `patient` and `recording` fields in an EDF header.
   private static final int IDENTITY_FROM = 8;
 
   private static final int RECORDING_FROM = 88;
@@ -28,12 +28,12 @@ public final class SignalRedaction {
 
   private SignalRedaction() {}
 
-  /// The files of a recording without the patient's fields of EDF, or the comments of WFDB. Absent
-  /// when a file is not part of the recording, and when it has annotations: the result needs their
-  /// texts, and these may name a person.
+  /// Returns a recording's files with the EDF patient fields or the WFDB comments blanked. Returns
+  /// empty if a file is not part of the recording, or if the recording has annotations, because the
+  /// result needs their text and it may name a person.
   ///
-  /// @param files the main one first
-  /// @param mostRecords how many data records are searched for annotations
+  /// @param files the recording's files, with the main file first
+  /// @param mostRecords the maximum number of data records to search for annotations
   /// @throws BadRecording if a header can't be read
   public static Optional<List<Source>> of(List<Source> files, long mostRecords) {
     Source main = files.getFirst();

@@ -26,7 +26,7 @@ public final class Signals {
   /// The heading of the column with the seconds.
   static final String TIME = "Time [s]";
 
-  /// The results for vital signs that have times.
+  /// The vital sign result files that have time columns.
   private static final List<String> TIMED =
       List.of("cleaned.csv", "windows.csv", "gaps.csv", "episodes.csv", "news2.csv", "grid.csv");
 
@@ -37,8 +37,8 @@ public final class Signals {
     return isWfdb(fileName) || fileName.toLowerCase(Locale.ROOT).matches("(?s).*\\.[eb]df");
   }
 
-  /// The names of the other files that a recording needs, whether they exist or not. A wrong header
-  /// names none here; [#analyse] reports it.
+  /// Returns the names of the other files that a recording needs, whether or not they exist. An
+  /// invalid header yields no names here, and is reported by [#analyse].
   public static List<String> parts(Recording recording) {
     Set<String> names = new LinkedHashSet<>();
     if (isWfdb(recording.main().name())) {
@@ -113,8 +113,8 @@ public final class Signals {
     checkDamage(file, template, findings);
   }
 
-  /// Takes the figures and charts of the signs beside waveforms. Rows are counted with the
-  /// waveforms.
+  /// Analyses the vital signs of a recording that also has waveforms, and keeps their statistics
+  /// and charts. The rows are counted later, with the waveforms.
   private static Map<String, Report.Sign> analyseSigns(
       String file, Trends signs, Template template, Output output, Findings findings)
       throws IOException {
@@ -172,7 +172,7 @@ public final class Signals {
     }
   }
 
-  /// The second channel of a name gets the ending ` (2)`.
+  /// Makes channel names unique by appending ` (2)`, ` (3)` and so on.
   private static List<Channel> distinct(List<Channel> channels) {
     Set<String> taken = new HashSet<>(List.of(EcgAnalysis.BEATS, EcgAnalysis.RATE));
     List<Channel> named = new ArrayList<>();

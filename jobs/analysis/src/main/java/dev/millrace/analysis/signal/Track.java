@@ -27,8 +27,8 @@ final class Track {
   private final @Nullable ChartWriter chart;
   private boolean complete;
 
-  /// @param sign whether it is a vital sign, which has its chart already
-  /// @param signs the figures of all vital signs
+  /// @param sign whether the channel is a vital sign, which already has a chart
+  /// @param signs the statistics of all vital signs
   Track(
       Channel channel,
       boolean sign,
@@ -60,7 +60,8 @@ final class Track {
     this.chart = sign ? null : new ChartWriter(output, findings.chartFile());
   }
 
-  /// Whether the figures of a sign have values outside its range, as those in °F have.
+  /// Whether a vital sign's statistics are in a different unit than the template's range, as with
+  /// temperatures in °F.
   private boolean hasOtherUnit(Column column, Map<String, Report.Sign> signs) {
     Report.Sign found = signs.getOrDefault(channel.name(), signs.get(column.name()));
     return found != null
@@ -76,8 +77,8 @@ final class Track {
     return mayReject() && Double.isFinite(sample) && isOutside(sample) && !isNoSignal(sample);
   }
 
-  /// Counts and charts the channel's cells of some rows, and replaces each by what is kept of it,
-  /// or NaN.
+  /// Counts and charts this channel's cells in a batch of rows. Each cell is replaced in place by
+  /// its cleaned value, or by NaN if it is dropped.
   void add(double[] seconds, double[] cells, int rows) throws IOException {
     complete =
         rows > 0
@@ -94,7 +95,7 @@ final class Track {
     }
   }
 
-  /// Whether the last rows all had an ordinary sample of this channel.
+  /// Whether every row of the last batch had an ordinary sample for this channel.
   boolean wasComplete() {
     return complete;
   }

@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The vital signs of a recording as a table, so that they are analysed as those in CSV are. A sign
-/// that is stored as fast as a waveform only repeats its values, so the table has the first of each
-/// second. Not thread-safe.
+/// Presents the vital signs of a signal recording as a table, so that they can be analysed like
+/// those in a CSV file. A sign that is stored at a waveform's rate only repeats its values, so the
+/// table keeps just the first value of each second. Not thread-safe.
 final class Trends implements SignalReader.Frames, Rows.Opener {
   private final Output output;
   private final Findings findings;

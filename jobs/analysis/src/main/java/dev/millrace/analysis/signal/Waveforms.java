@@ -28,7 +28,8 @@ final class Waveforms implements SignalReader.Frames {
   private final FrameRows.Target target = this::row;
   private final double frameSeconds;
 
-  /// The readers join frames that are less than half a sample apart.
+  /// The smallest gap to report. The readers have already joined frames that are less than half a
+  /// sample apart.
   private final double leastGapSeconds;
 
   private final int timeDecimals;

@@ -20,8 +20,8 @@ final class WfdbFile {
   private long framesLeft;
   private int[] batch = new int[0];
 
-  /// @param signals all signals of the file, in their order
-  /// @param places where each signal is in a frame of the recording, or -1 to pass over it
+  /// @param signals all signals in the file, in order
+  /// @param places the offset of each signal in a frame of the recording, or -1 to skip the signal
   WfdbFile(Source source, List<Signal> signals, int[] places, int bufferBytes) {
     Signal first = signals.getFirst();
     this.source = source;
@@ -52,7 +52,8 @@ final class WfdbFile {
     return input.damaged();
   }
 
-  /// Prepares to read `frames`, and passes over those before the first frame of the recording.
+  /// Prepares to read `frames` frames, and skips those that precede the recording's first frame
+  /// because of skew.
   void begin(long frames, double[] scratch) {
     framesLeft = frames;
     int skew = 0;

@@ -36,10 +36,12 @@ record WfdbHeader(
       Pattern.compile("(\\d{1,3})(?:x(\\d{1,6}))?(?::(\\d{1,6}))?(?:\\+(\\d{1,15}))?");
   private static final Pattern GAIN = Pattern.compile("([^(/]+)(?:\\((-?\\d+)\\))?(?:/(.*))?");
 
-  /// @param skew how many frames of the file come before the signal's first one
-  /// @param offset how many bytes of the file come before the samples
-  /// @param gain steps of the converter for one unit
-  /// @param baseline the sample that stands for 0 units
+  /// The specification of one signal.
+  ///
+  /// @param skew the number of frames in the file before the signal's first one
+  /// @param offset the number of bytes in the file before the samples
+  /// @param gain ADC steps per physical unit
+  /// @param baseline the sample value that corresponds to 0 physical units
   /// @param unit [Channel#STEPS] if the header has no gain
   /// @param initial the sample to which the first difference is added
   record Signal(
@@ -146,7 +148,8 @@ record WfdbHeader(
         fields.length > 8 ? fields[8] : "signal " + number);
   }
 
-  /// The time may lack its hours. Without a date, a time of 0 means that it is not known.
+  /// Parses the start time, which may omit the hours. A time of 0 without a date means that the
+  /// start is unknown.
   private static Optional<Temporal> start(String[] fields) {
     try {
       double seconds = 0;

@@ -221,7 +221,8 @@ final class WfdbReader implements SignalReader {
       Signal signal = segment.signals().get(i);
       double resolution = 1 / Math.abs(signal.gain());
       Channel known = channels.get(keys.get(i));
-      // A layout only announces a signal, often without a gain.
+      // A layout segment only declares a signal, often without a gain, so use the first segment
+      // that has samples.
       boolean first = signal.format() != WfdbFormat.NONE && sampled.add(keys.get(i));
       if (first && signal.unit().equals(Channel.STEPS)) {
         warnings.accept(

@@ -1,7 +1,11 @@
-/// Recordings of sampled signals: the readers of WFDB and EDF, and their analysis.
+/// Reads and analyses recordings of sampled signals in the WFDB and EDF formats. Start with
+/// `Signals`.
 ///
-/// A reader passes frames on, one at a time, so the size of a file does not matter.
-/// `docs/analysis-signals.md` describes the formats.
+/// A `SignalReader` streams the recording one frame at a time, so the size of a file does not
+/// matter. `ChannelRoles` classifies each channel as an ECG lead, a vital sign or another waveform.
+/// `Trends` passes the vital signs to the table analysis, and `Waveforms` cleans and charts the
+/// samples and feeds the leads to the ECG analysis. `docs/analysis-signals.md` describes the
+/// formats.
 @NullMarked
 package dev.millrace.analysis.signal;
 

@@ -22,11 +22,12 @@ final class CellReader {
   private static final Pattern OFF_SCALE =
       Pattern.compile("(?i)lo|low|hi|high|over|under|ovr|ovf|[<>]+|(?:over|under) ?range");
 
-  /// Monitors write an asystole, a fibrillation or an apnoea in the place of a rate.
+  /// Matches the alarms for asystole, fibrillation and apnoea that monitors write in place of a
+  /// rate.
   private static final Pattern ALARM =
       Pattern.compile("(?i)asy(?:s|stol[ei]e?)?|v[- ]?fib|vf|apn(?:o?ea|oe)?");
 
-  /// A bound that equals a limit is kept as a value this far beyond it.
+  /// A bound such as `<90` that equals a limit is stored as a value this far beyond the limit.
   private static final double BEYOND = 0.1;
 
   private static final int MAX_CELLS_OF_ROW = 20_000;
@@ -46,7 +47,7 @@ final class CellReader {
   private final boolean oxygen;
   private final OxygenUnit oxygenUnit;
 
-  // These are in the unit of EvenRows.
+  // These are scaled integers, as in `EvenRows`.
   private final long lowestOrdinary;
   private final long highestOrdinary;
   private final long[] codes;
@@ -98,7 +99,8 @@ final class CellReader {
     return index;
   }
 
-  /// Whether a number in the unit of [EvenRows] is positive, and is kept as it is without a remark.
+  /// Whether a scaled integer from [EvenRows] is positive and can be kept unchanged, without a
+  /// warning.
   boolean isOrdinary(long scaled) {
     for (long code : codes) {
       if (scaled == code) {
@@ -192,8 +194,8 @@ final class CellReader {
     }
   }
 
-  /// `<70` is at most 70. A bound within the limits, such as `<95`, leaves open whether a limit was
-  /// passed.
+  /// Reads a bound such as `<70`, which means at most 70. A bound inside the limits, such as `<95`,
+  /// does not show whether a limit was crossed.
   private void readBound(Quantity.Bound bound, String text, Cells into) {
     double value = field.scale().apply(bound.value());
     double limit =
@@ -218,7 +220,8 @@ final class CellReader {
     }
     double value = field.scale().apply(written);
     boolean possible = value >= min && value <= max && (!oxygen || oxygenUnit.isPossible(value));
-    // Charts mix both units in one column, and the temperatures of a body in them don't overlap.
+    // Ward charts mix °C and °F in one column. Body temperatures in the two units don't overlap, so
+    // they can be converted.
     if (!possible && temperature && unit.equals("°c") && value >= 90 && value <= 110) {
       into.add(
           index,

@@ -49,7 +49,8 @@ final class CleanedTable {
     csv.endRow();
   }
 
-  /// Formats `count` rows. An entry with following rows stands only for those.
+  /// Formats `count` rows. An entry that carries a block of following rows is written as just that
+  /// block.
   byte[] format(List<Reading> rows, int count) throws IOException {
     var bytes = new ByteArrayOutputStream(48 * count);
     var csv = new CsvWriter(bytes);
@@ -113,7 +114,8 @@ final class CleanedTable {
     return end;
   }
 
-  /// The cells of a row are in the order of its columns, after those of its item.
+  /// Writes one row. Its cells are ordered with the item's cells first, followed by those of the
+  /// columns in order.
   private void write(CsvWriter csv, Reading row) throws IOException {
     for (String label : row.labels()) {
       csv.text(label);
@@ -138,7 +140,8 @@ final class CleanedTable {
     csv.endRow();
   }
 
-  /// Returns the number of the item's cells, of which a blood pressure has several.
+  /// Writes the item's value and unit, and returns the number of cells consumed. A blood pressure
+  /// has several.
   private int writeItem(CsvWriter csv, Cells cells) {
     var value = new StringJoiner(cells.size() > 1 && cells.field(0) == cells.field(1) ? ";" : "/");
     int count = 0;

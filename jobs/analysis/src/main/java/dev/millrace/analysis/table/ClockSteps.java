@@ -53,7 +53,8 @@ final class ClockSteps {
     long stepsBack;
   }
 
-  /// A step back, with the times and the hashed values of the first rows after it.
+  /// A backward step of the clock, with the times and value hashes of the first rows after it (the
+  /// probes).
   private static final class Step {
     final long line;
     final long fromMicros;
@@ -96,7 +97,7 @@ final class ClockSteps {
     this.waves = waves;
   }
 
-  /// Takes the rows in the order of the file.
+  /// Adds a row. Rows must be added in file order.
   void add(Reading row) {
     SeriesState state = state(row);
     if (row.micros() < state.lastMicros) {
@@ -125,7 +126,8 @@ final class ClockSteps {
     }
   }
 
-  /// Counts rising rows that follow the last one. Returns false if they must be added one by one.
+  /// Accounts for a block of rows with increasing times that follow the last row added. Returns
+  /// false if they must be added one at a time instead.
   boolean skip(EvenRows rows) {
     if (current.open != null && current.run < MAX_PROBES) {
       return false;
@@ -157,11 +159,11 @@ final class ClockSteps {
     return measured(row).map(cell -> cell.field() + "=" + cell.written()).toList().hashCode();
   }
 
-  /// Decides the steps, and reports those at which the clock was set back.
+  /// Determines which backward steps were real clock changes, and reports them.
   ///
-  /// @return whether there are any
+  /// @return whether there were any
   boolean decide(ExternalSort rows, Trace trace, TimeWriter clock) throws IOException {
-    // Rows in no order have short runs by chance.
+    // Ignore series whose rows are unordered, since those have short increasing runs by chance.
     states
         .values()
         .removeIf(state -> state.steps.isEmpty() || state.stepsBack * 2 * MIN_RUN > state.rows);
@@ -201,7 +203,7 @@ final class ClockSteps {
     return !steps.isEmpty();
   }
 
-  /// A row with its stretch, after [#decide].
+  /// Returns the row with its stretch number set. Call this after [#decide].
   Reading place(Reading row) {
     int stretch = 0;
     for (Step step : state(row).steps) {

@@ -108,7 +108,8 @@ final class Duplicates implements ExternalSort.Sink {
     kept.addFollowing(head, rows);
   }
 
-  /// An item may have several texts at one time, as a list of ticked boxes does.
+  /// Adds a text value. An item may have several different texts at the same time, such as a list
+  /// of ticked boxes.
   private void addText(Reading row, Reading earlier) throws IOException {
     lineOfText.put(earlier.cells().text(0), earlier.line());
     Long equal =
@@ -122,7 +123,7 @@ final class Duplicates implements ExternalSort.Sink {
     }
   }
 
-  /// Keeps a row although it may have the time of the one before.
+  /// Keeps a row even if it has the same time as the previous one.
   void addSample(Reading row) throws IOException {
     if (first != null && first.hasKeyOf(row)) {
       trace.tally(
@@ -137,7 +138,7 @@ final class Duplicates implements ExternalSort.Sink {
     trace.duplicate(row.line(), equalLine, text(row));
   }
 
-  /// The cells that are equal in a row and its duplicate.
+  /// Returns the cells that are compared to decide whether two rows are duplicates.
   List<Cell> compared(Reading row) {
     return row.cells().list().stream().filter(cell -> !notCompared.contains(cell.field())).toList();
   }

@@ -11,9 +11,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the rows that continue a checked row: they have the same labels and empty cells, plain
-/// numbers that need no remark, and evenly rising times. Any other row is left to [RowReader]. Not
-/// thread-safe.
+/// A fast path that reads the rows following an already checked row, as long as they have the same
+/// labels and empty cells, ordinary numbers, and evenly spaced times. Any other row is left to
+/// [RowReader]. Not thread-safe.
 final class EvenRowScanner {
   /// The length of `2027-03-14 08:00:00`.
   private static final int ISO_CHARS = 19;
@@ -48,8 +48,8 @@ final class EvenRowScanner {
     this.constants = new String[readers.length];
   }
 
-  /// Returns the rows that continue the one at `index`, with times relative to it, or null. The
-  /// last such row is left out, because the row after it may be its duplicate.
+  /// Returns the rows that continue the row at `index`, with times relative to it, or null if there
+  /// are too few. The last such row is excluded, because the row after it may be its duplicate.
   @Nullable EvenRows scan(List<Table.Row> rows, int index, RowReader.Valid first) {
     if (!prepare(rows.get(index), first.cells())) {
       return null;

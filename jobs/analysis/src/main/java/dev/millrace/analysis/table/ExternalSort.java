@@ -20,8 +20,8 @@ final class ExternalSort {
   private static final int FAN_IN = 32;
   private static final int BLOCK_BYTES = 1 << 15;
 
-  /// After this many rows in order, a step back begins a new run without sorting, as for the next
-  /// person.
+  /// After this many rows in order, a backward step starts a new run directly, without sorting.
+  /// This typically happens when the next person begins.
   private static final int LONG_STRETCH_ROWS = 4096;
 
   private final Comparator<Reading> order;
@@ -36,7 +36,8 @@ final class ExternalSort {
   interface Sink {
     void add(Reading reading) throws IOException;
 
-    /// Receives the rows that follow `first`. No other row of the person has one of their times.
+    /// Receives the block of rows that follow `first`. No other row of the same person has any of
+    /// their times.
     default void addFollowing(Reading first, EvenRows rows) throws IOException {
       for (int i = 0; i < rows.count(); i++) {
         add(first.follower(rows, i));
@@ -44,8 +45,8 @@ final class ExternalSort {
     }
   }
 
-  /// Sorted readings in blocks, each after its length. It is written first, and then read any
-  /// number of times.
+  /// A run of sorted readings, stored in length-prefixed blocks. It is written once, and can then
+  /// be read any number of times.
   private final class Run implements Sink {
     final EncryptedSpool spool = output.scratch();
     final int level;
@@ -116,7 +117,8 @@ final class ExternalSort {
   }
 
   void add(Reading reading) throws IOException {
-    // Rows that are in order do not wait on the heap, where the collector would copy them.
+    // Write rows that are already in order straight to the run. On the heap, the garbage collector
+    // would have to copy them.
     boolean inOrder =
         batch.isEmpty() && !runs.isEmpty() && order.compare(runs.getLast().head(), reading) <= 0;
     if (!inOrder && rowsInOrder >= LONG_STRETCH_ROWS) {
@@ -148,8 +150,8 @@ final class ExternalSort {
     }
   }
 
-  /// Passes on the head of a run, and returns whether the run has more. The rows that follow the
-  /// head go with it, unless the head of another run falls among them.
+  /// Emits the head of a run, and returns whether the run has more readings. The head's block of
+  /// following rows is emitted with it, unless the head of another run falls among them.
   private static boolean passHead(Run run, @Nullable Run other, Sink sink) throws IOException {
     Reading head = run.head();
     EvenRows rows = head.following();

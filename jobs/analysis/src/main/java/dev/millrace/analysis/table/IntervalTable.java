@@ -33,7 +33,7 @@ final class IntervalTable implements Algorithm {
   public void add(Moment moment) throws IOException {
     Cells cells = moment.cells();
     for (int i = 0; i < cells.size(); i++) {
-      // Between two beats, a table with a fixed rate has 0 or nothing.
+      // A table with a fixed rate has 0 or an empty cell between beats.
       if (cells.field(i) == field && cells.value(i) != 0 && cells.state(i) != Cells.State.MISSING) {
         analysis.add(timeline.seconds(moment.micros()), cells.value(i) * unitMillis);
       }

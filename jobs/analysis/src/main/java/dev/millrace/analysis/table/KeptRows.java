@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Writes `cleaned.csv`, and passes all values of one person and time to the algorithms. Both
-/// happen in blocks, on other slots if there are any. Not thread-safe.
+/// Receives the rows that are kept, writes them to `cleaned.csv`, and passes the values of each
+/// person and time to the algorithms. Both are done in blocks, on other slots if any are free. Not
+/// thread-safe.
 final class KeptRows implements ExternalSort.Sink, AutoCloseable {
   private static final int MAX_ROWS_AT_A_TIME = 256;
   private static final int BLOCK_BYTES = 1 << 18;
@@ -40,7 +41,8 @@ final class KeptRows implements ExternalSort.Sink, AutoCloseable {
   /// too.
   private final double[][] doubtfulCodes;
 
-  /// An entry with following rows stands only for those.
+  /// The rows of the current block. An entry that carries following rows represents only those
+  /// rows.
   private List<Reading> rows = new ArrayList<>();
 
   private List<Moments> moments = new ArrayList<>();
@@ -54,7 +56,8 @@ final class KeptRows implements ExternalSort.Sink, AutoCloseable {
     void passTo(Algorithm algorithm) throws IOException;
   }
 
-  /// @param samples whether rows with one time follow each other, and are not parts of one moment
+  /// @param samples whether rows with the same time are successive samples, as opposed to parts of
+  ///   one moment
   KeptRows(
       Layout layout,
       TimeWriter clock,
@@ -85,7 +88,7 @@ final class KeptRows implements ExternalSort.Sink, AutoCloseable {
             .toArray(double[][]::new);
   }
 
-  /// The kept rows that have a text in place of a number.
+  /// The number of kept rows that have text in place of a number.
   long damaged() {
     return damaged;
   }

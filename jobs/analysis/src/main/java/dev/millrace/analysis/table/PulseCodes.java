@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// For example, an `HR` of 4 beside an oximeter's pulse of 72 means that an ECG lead is loose. Not
 /// thread-safe.
 final class PulseCodes {
-  /// A lower rate may be a code.
+  /// A rate below this may be a status code.
   static final int MIN_RATE = 15;
 
   /// Only a rate in this range shows that the other sensor still has a signal.
@@ -19,7 +19,8 @@ final class PulseCodes {
 
   private static final double MAX_WITNESS = 220;
 
-  /// The two sensors may write their rows at different times.
+  /// The maximum time between two rates that are compared, since the sensors may write their rows
+  /// at different times.
   private static final long FRESH_MICROS = 30_000_000;
 
   private final Fields fields;
@@ -42,7 +43,7 @@ final class PulseCodes {
     return column.news2().equals(Optional.of(Column.Parameter.PULSE));
   }
 
-  /// Notes the rates of a row. Call it for all rows of one time before [#drop].
+  /// Records the rates in a row. Call this for all rows with the same time before calling [#drop].
   void add(Reading row) {
     for (int i = 0; pulses.length > 0 && i < row.cells().size(); i++) {
       int pulse = Arrays.binarySearch(pulses, row.cells().field(i));

@@ -8,18 +8,18 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One row of a table after its checks.
+/// One row of a table, after it has been parsed and validated.
 ///
-/// @param stretch how often the clock of its series was set back before it
-/// @param following the rows in the next lines, if they travel through the sort with this one
+/// @param stretch how many times the clock of the row's series was set back before it
+/// @param following the evenly spaced rows on the next lines, if they go through the sort together
+///   with this row
 record Reading(
     Series series, int stretch, long micros, long line, Cells cells, @Nullable EvenRows following) {
   private static final short SAME_SERIES = -1;
 
-  /// The rows whose times follow each other.
+  /// Identifies a time series: a set of rows whose times are consecutive.
   ///
-  /// @param labels the cells of the person and of the key, and the channel when each measurement
-  ///   has its own row
+  /// @param labels the person and key cells, plus the channel if each measurement has its own row
   record Series(String person, List<String> labels) {}
 
   Reading(Series series, int stretch, long micros, long line, Cells cells) {
@@ -60,7 +60,7 @@ record Reading(
     return series.labels();
   }
 
-  /// Whether both are of one person at one time.
+  /// Whether both rows belong to the same person and time.
   boolean simultaneous(Reading other) {
     return micros == other.micros && stretch == other.stretch && person().equals(other.person());
   }
@@ -82,9 +82,10 @@ record Reading(
     return bytes;
   }
 
-  /// Writes at most [#heapBytes].
+  /// Serializes this reading, using at most [#heapBytes] bytes.
   ///
-  /// @param before the reading that was written last, whose series is not repeated
+  /// @param before the previously written reading. If it has the same series, the series is not
+  ///   repeated
   void write(ByteBuffer out, @Nullable Reading before) {
     if (before != null && stretch == before.stretch && series.equals(before.series)) {
       out.putShort(SAME_SERIES);

@@ -25,10 +25,12 @@ import java.util.Map;
 final class RoundedTimes implements ExternalSort.Sink {
   private static final long MAX_WAITING_BYTES = 4 << 20;
 
-  /// Rows further apart come from different parts of the file, such as two exports that overlap.
+  /// Rows that are more than this many lines apart come from different parts of the file, such as
+  /// two overlapping exports.
   private static final int NEAR_LINES = 4;
 
-  /// Halves that are rounded both up and down give a surplus of exactly one, but not for so long.
+  /// Rounding halves alternately up and down can give a surplus of exactly one, but not for more
+  /// than this many timestamps.
   private static final int MAX_TIES = 32;
 
   private static final double TOLERANCE = 1e-6;
@@ -36,7 +38,7 @@ final class RoundedTimes implements ExternalSort.Sink {
   private enum Verdict {
     SAMPLE,
     DUPLICATE,
-    /// The row's time is exact, so it is a key as in any table.
+    /// The row's time is exact, so duplicates are detected by key, as in any other table.
     BY_KEY
   }
 
@@ -61,8 +63,8 @@ final class RoundedTimes implements ExternalSort.Sink {
   private double surplus;
   private int ties;
 
-  /// @param even whether the rate is steady. Otherwise only rows from another part of the file are
-  ///   duplicates
+  /// @param even whether the sampling rate is steady. If not, only rows from a different part of
+  ///   the file count as duplicates
   RoundedTimes(SampleClock clock, boolean even, Duplicates duplicates) {
     this.even = even;
     this.clock = clock;
@@ -87,7 +89,7 @@ final class RoundedTimes implements ExternalSort.Sink {
     waitingBytes += row.heapBytes();
   }
 
-  /// Decides all rows that wait.
+  /// Decides and emits all pending rows.
   void finish() throws IOException {
     if (!stamp.isEmpty()) {
       ties = MAX_TIES;

@@ -27,20 +27,22 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks rows against the template, as far as a row does not depend on others. Thread-safe.
+/// Parses rows and validates them against the template, doing only the checks that don't depend on
+/// other rows. Thread-safe.
 final class RowReader {
   private static final int MAX_CHARS = 200_000;
   private static final int MAX_GUESSES = 32;
 
-  /// After this many rows that no others continue, only one in so many is tried.
+  /// After this many consecutive failures of the fast path, it is tried on only one row in this
+  /// many.
   private static final int SCAN_BACKOFF = 16;
 
-  /// What a row turned out to be.
+  /// The result of reading a row.
   sealed interface Outcome {}
 
-  /// A row with all that it needs.
+  /// A row that passed all checks.
   ///
-  /// @param stamp of the [TimeParser]
+  /// @param stamp the row's time, in the encoding of [TimeParser]
   record Valid(long line, String text, Reading.Series series, long stamp, Cells cells)
       implements Outcome {}
 
@@ -203,7 +205,8 @@ final class RowReader {
     return cells;
   }
 
-  /// The ways to read a rejected row. Cells may be too many or too few at any place.
+  /// Returns the possible interpretations of a rejected row, whose extra or missing cells may be at
+  /// any position.
   List<SetAside.Guess> guesses(Table.Row row) {
     List<String> written = Objects.requireNonNullElse(row.cells(), row.line().cells());
     int surplus = written.size() - header.names().size();
@@ -218,7 +221,7 @@ final class RowReader {
       }
       Cells cells = cells(texts);
       Reading.Series series = series(texts);
-      // The time of a short row must not pass for a value.
+      // Don't let the time of a short row be mistaken for a value.
       if (cells != null && (place == last || !time.text(texts).isEmpty())) {
         guesses.add(new SetAside.Guess(series == null ? "" : series.person(), cells));
       }

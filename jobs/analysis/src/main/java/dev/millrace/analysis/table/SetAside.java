@@ -16,10 +16,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Looks into rejected rows, so that the outcome is not green because its worst rows were rejected.
-/// Not thread-safe.
+/// Inspects rejected rows for abnormal values, so that a recording does not appear normal merely
+/// because its worst rows were rejected. Not thread-safe.
 final class SetAside {
-  /// The rows of further persons count as those of no one, and so concern everyone.
+  /// Beyond this many persons, rejected rows are attributed to no one, and so count for everyone.
   private static final int MAX_PERSONS = 1000;
 
   private static final int MAX_VALUES = 4;
@@ -35,7 +35,8 @@ final class SetAside {
     this.fields = fields;
   }
 
-  /// Adds a row. Of the ways to read it, those that give the most possible values count.
+  /// Adds a rejected row. Only the interpretations that yield the most plausible values are
+  /// considered.
   void add(long line, List<Guess> guesses) {
     long most = guesses.stream().mapToLong(this::possibleValues).max().orElse(0);
     for (Guess guess : guesses) {

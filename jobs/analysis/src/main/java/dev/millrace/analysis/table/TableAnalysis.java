@@ -36,7 +36,7 @@ public final class TableAnalysis {
   private static final long SORT_BYTES = 8 << 20;
   private static final int BLOCK_CHARS = 1 << 17;
 
-  /// What a row takes on the heap besides its text, in the measure of [#BLOCK_CHARS].
+  /// The heap overhead of a row beyond its text, in the same unit as [#BLOCK_CHARS].
   private static final int ROW_CHARS = 32;
 
   private final String file;
@@ -56,7 +56,7 @@ public final class TableAnalysis {
   private long lastLine;
   private @Nullable Reading previous;
 
-  /// The steps from one row to the next that are not a gap, and their sum.
+  /// The number of steps between consecutive rows that are not gaps, and their total length.
   private long evenSteps;
 
   private long evenMicros;
@@ -83,9 +83,10 @@ public final class TableAnalysis {
 
   /// Analyses a table.
   ///
-  /// @param cleanedFile begins `cleaned.csv` under the name that it gets
-  /// @throws BadRecording also when more rows are damaged than the template allows
-  /// @throws OpenDoubts when the table leaves a question open
+  /// @param cleanedFile opens the output stream for `cleaned.csv`, given the file's name
+  /// @throws BadRecording if the table can't be analysed, or has more damaged rows than the
+  ///   template allows
+  /// @throws OpenDoubts if the table is ambiguous
   public static void run(
       String file,
       Rows.Opener table,
@@ -112,7 +113,8 @@ public final class TableAnalysis {
         Reading.order(conflict == Template.Conflict.LAST && !hasSamples()), output, SORT_BYTES);
   }
 
-  /// Whether rows with one time follow each other, because the clock is coarser than the rate.
+  /// Whether rows with the same time are successive samples, because the clock is coarser than the
+  /// sampling rate.
   private boolean hasSamples() {
     return layout.fast()
         || intervals().isPresent()
@@ -286,7 +288,9 @@ public final class TableAnalysis {
     }
   }
 
-  /// A template that prefers later rows, or allows no conflict, has said what repeated times mean.
+  /// Re-sorts the rows into stretches if the clock was set back. This is skipped if the template
+  /// prefers later rows or forbids conflicts, because it has then already defined what repeated
+  /// times mean.
   private void separateStretches() throws IOException {
     if (conflict == Template.Conflict.FIRST && steps.decide(sort, trace, clock.writer())) {
       ExternalSort byTime = sort;

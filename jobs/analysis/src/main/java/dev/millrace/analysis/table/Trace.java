@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Writes down every row and value that does not reach `cleaned.csv` as it was. Not thread-safe.
+/// Logs every row and value that does not reach `cleaned.csv` unchanged, in `rejects.csv` and
+/// `changes.csv`. Not thread-safe.
 final class Trace {
   static final Set<String> FILES = Set.of("rejects.csv", "changes.csv");
 
@@ -53,7 +54,7 @@ final class Trace {
     }
   }
 
-  /// A clause about the first row that was rejected.
+  /// Describes the first rejected row, as a clause for an error message.
   Optional<String> firstReject() {
     return firstReject;
   }
@@ -95,7 +96,7 @@ final class Trace {
             : new Tally(count, before.firstLine(), before.firstText()));
   }
 
-  /// Passes the counts on, and gives one warning for each kind of finding.
+  /// Adds the row counts to `findings`, along with one warning for each kind of problem.
   void addTo(Findings findings) {
     setAside.addTo(findings);
     findings.kept(kept);

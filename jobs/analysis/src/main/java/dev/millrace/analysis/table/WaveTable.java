@@ -21,10 +21,10 @@ import java.util.function.DoubleFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Counts and charts the waves of a table, and passes its leads to the analysis of an ECG, with the
-/// samples that a gap lacks. Not thread-safe.
+/// Counts and charts the waveforms of a table, and passes its leads to the ECG analysis, inserting
+/// missing samples for gaps. Not thread-safe.
 final class WaveTable implements Algorithm {
-  /// A shorter step may come from rounded times.
+  /// The shortest step that counts as a gap. A shorter one may be caused by rounded timestamps.
   private static final long MIN_GAP_MICROS = 15_000;
 
   private static final int MAX_CHARTS = 32;
@@ -37,7 +37,7 @@ final class WaveTable implements Algorithm {
   private final List<ChartWriter> charts;
   private final @Nullable EcgAnalysis ecg;
 
-  /// Holds, for each field, its position among the waves, of which the leads are the first; or -1.
+  /// Maps each field to its position among the waveforms, where the leads come first, or to -1.
   private final int[] positions;
 
   private final double[] values;
@@ -47,7 +47,7 @@ final class WaveTable implements Algorithm {
   private long rowsOfLastTime;
   private long stepMicros;
 
-  /// @param clock writes the seconds after the first row as a time of the table
+  /// @param clock formats seconds since the first row as a time in the table's format
   WaveTable(
       Layout layout,
       SampleClock sampling,
@@ -68,7 +68,7 @@ final class WaveTable implements Algorithm {
     this.findings = findings;
     this.stepMicros = sampling.stepMicros();
     this.columns = waves.stream().map(fields::column).toList();
-    // The report has the channels in the order of the file.
+    // Create the counters now, so that the report lists the channels in file order.
     fields.all().stream().map(Field::column).filter(Column::numeric).forEach(this::counter);
     this.counters = columns.stream().map(this::counter).toList();
     this.positions = IntStream.range(0, fields.all().size()).map(waves::indexOf).toArray();

@@ -1,5 +1,10 @@
-/// Cleans the rows of a table: checks and sorts them, removes duplicates, and passes each column to
-/// its algorithm.
+/// Cleans the rows of a table and passes the values to the algorithms. Start with `TableAnalysis`.
+///
+/// Once the layout is known, `RowReader` validates the rows in parallel, and `ExternalSort` orders
+/// them by person and time in bounded memory. `ClockSteps` keeps apart the rows from before and
+/// after a clock change, and `Duplicates` removes repeated rows. `KeptRows` then writes
+/// `cleaned.csv` and feeds the algorithms. Every input row is counted as kept, duplicate or
+/// rejected, and `Trace` logs every row or value that is dropped or changed.
 @NullMarked
 package dev.millrace.analysis.table;
 

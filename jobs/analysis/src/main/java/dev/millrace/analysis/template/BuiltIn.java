@@ -15,7 +15,8 @@ public final class BuiltIn {
   /// Chooses the algorithm by the recording.
   public static final Template STANDARD = TemplateJson.parse(resource("standard.json"));
 
-  /// The templates whose names the nodes of release 0.6.0 know too. Jobs get the others as JSON.
+  /// The templates that nodes running release 0.6.0 also know by name. All others are passed to
+  /// jobs as JSON.
   static final List<Template> KNOWN_BY_NAME =
       List.of(
           STANDARD,
@@ -24,7 +25,8 @@ public final class BuiltIn {
           of(Template.Setting.SLEEP, 100, 24),
           of(Template.Setting.DAILY_LIFE, 140, 40));
 
-  /// `docs/analysis-cohort.md` has the sources of the limits for children.
+  /// All built-in templates. `docs/analysis-cohort.md` gives the sources of the limits for
+  /// children.
   public static final List<Template> ALL =
       Stream.concat(
               KNOWN_BY_NAME.stream(),
@@ -46,8 +48,9 @@ public final class BuiltIn {
     return ALL.stream().filter(template -> template.name().equals(name)).findFirst();
   }
 
-  /// Whether no stored template may have this name. Users had templates named `sleep` before one
-  /// was built in, so a stored template hides any built-in one but the first three.
+  /// Whether this name may not be used for a stored template. Only the first three built-in names
+  /// are reserved. Users had templates named `sleep` before one was built in, so a stored template
+  /// hides any other built-in one.
   public static boolean isReserved(String name) {
     return List.of("standard", "vitals", "ecg").contains(name);
   }
@@ -57,7 +60,8 @@ public final class BuiltIn {
     return named(nameOrJson).orElseGet(() -> TemplateJson.parse(nameOrJson));
   }
 
-  /// The heading of a column in a result. It has the unit where a reader would assume another.
+  /// Returns the heading of a column in a result. It includes the unit if a reader would otherwise
+  /// assume a different one.
   public static String heading(Column column) {
     if (!column.numeric() && column.news2().isPresent()) {
       return column.name();

@@ -7,19 +7,20 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// One column of a table, or one channel of a signal.
+/// The rules for one column of a table, or one channel of a signal.
 ///
-/// @param aliases its other names in files. Case, spaces and punctuation never count
-/// @param type a number by default
+/// @param aliases other names that the column has in files. Case, spaces and punctuation are
+///   ignored
+/// @param type defaults to a number
 /// @param min the lowest possible value
-/// @param outside what happens to a value outside `min` to `max`; it is dropped by default
-/// @param noSignal values that a monitor writes for a loose sensor. They are dropped
-/// @param noSignalWith when it names columns, a possible value of `noSignal` is dropped only at
-///   times when one of them has no signal either
-/// @param low a kept value under it belongs to an episode
-/// @param high a kept value over it belongs to an episode
-/// @param required whether a file without this column fails
-/// @param news2 the parameter of the score that this column gives
+/// @param outside what happens to a value outside `min` to `max`; by default, it is dropped
+/// @param noSignal values that a monitor writes for a loose sensor, which are dropped
+/// @param noSignalWith if this lists columns, a `noSignal` value that is also a possible reading is
+///   dropped only when one of those columns has no signal either
+/// @param low the limit below which a kept value belongs to an episode
+/// @param high the limit above which a kept value belongs to an episode
+/// @param required whether the analysis fails for a file without this column
+/// @param news2 the NEWS2 parameter that this column provides
 public record Column(
     String name,
     List<String> aliases,

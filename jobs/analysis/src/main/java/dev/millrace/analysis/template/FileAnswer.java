@@ -1,8 +1,8 @@
 package dev.millrace.analysis.template;
 
-/// A setting that holds only for some files.
+/// A template setting that applies only to some files.
 ///
-/// @param match the name of a file, or the end of its path. `*` stands for any characters
+/// @param match a file name, or the end of a path. `*` matches any characters
 public record FileAnswer(String match, String setting, String value) {
   public boolean holdsFor(String path) {
     String[] parts = ("/" + match).split("\\*", -1);
@@ -14,7 +14,7 @@ public record FileAnswer(String match, String setting, String value) {
     for (int i = parts.length - 2; i >= 0 && end >= 0; i--) {
       end = text.lastIndexOf(parts[i], end - parts[i].length());
     }
-    // A name alone is not compared with folders.
+    // A pattern without a slash must match within the file name, not the folders.
     return end >= (match.contains("/") ? 0 : text.lastIndexOf('/'));
   }
 }

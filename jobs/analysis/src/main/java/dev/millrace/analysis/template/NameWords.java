@@ -11,10 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// What the words of a column's name mean. Makers join them in any way and put their own around
-/// them, as in `NOM_PULS_OXIM_SAT_O2` or `noninvasivesystolic`. See decision 93.
+/// The meanings of the words in a column name. Manufacturers join words in many ways and add their
+/// own, as in `NOM_PULS_OXIM_SAT_O2` or `noninvasivesystolic`. See decision 93.
 ///
-/// @param understood whether all words are known
+/// @param understood whether all words were recognized
 public record NameWords(Set<Term> terms, boolean understood) {
   /// The meanings of the words in `words.txt`.
   public enum Term {
@@ -123,11 +123,13 @@ public record NameWords(Set<Term> terms, boolean understood) {
     return new NameWords(resolved, understood && !has(Term.VENTILATOR, Term.SITE));
   }
 
-  /// Cuts a text into known words and digits, longest words first. False if that is not possible.
+  /// Splits a string into known words and digits, preferring longer words, and adds their terms.
+  /// Returns false if that is not possible.
   private static boolean segment(String written, Set<Term> terms) {
     String text = written.toLowerCase(Locale.ROOT);
     int length = text.length();
-    // For each position, the end of a word after which the rest can be cut too; else 0.
+    // Dynamic programming: ends[i] is the end of a word starting at i after which the rest can also
+    // be split, or 0.
     int[] ends = new int[length];
     for (int from = length - 1; from >= 0; from--) {
       for (int to = Math.min(length, from + LONGEST_WORD); to > from && ends[from] == 0; to--) {
@@ -152,7 +154,7 @@ public record NameWords(Set<Term> terms, boolean understood) {
     return Stream.of(any).anyMatch(terms::contains);
   }
 
-  /// The name that the standard template has for the sign.
+  /// Returns the standard template's name for the vital sign that these words describe, if any.
   public Optional<String> sign() {
     if (has(Term.OTHER, Term.TIME, Term.DATE, Term.INTERVAL, Term.BEAT_INTERVAL)
         || (has(Term.BREATH) && has(Term.PRESSURE, Term.SUPPLY))) {
@@ -201,12 +203,12 @@ public record NameWords(Set<Term> terms, boolean understood) {
         || (has(Term.BLOOD) && has(Term.PRESSURE));
   }
 
-  /// How the standard names of its blood pressures begin.
+  /// Returns the prefix of the standard names for this kind of blood pressure.
   public String pressurePrefix() {
     return has(Term.CUFF) ? "NBP" : has(Term.ARTERIAL) ? "ABP" : "BP";
   }
 
-  /// Whether the name may name the intervals between beats.
+  /// Whether the name may refer to RR intervals.
   public boolean namesIntervals() {
     return !has(Term.BREATH, Term.MEAN, Term.OTHER)
         && (has(Term.RR, Term.BEAT_INTERVAL)

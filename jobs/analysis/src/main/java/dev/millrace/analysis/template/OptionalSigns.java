@@ -12,10 +12,11 @@ public final class OptionalSigns {
 
   static final Template LIMITS = TemplateJson.parse(BuiltIn.resource("optional.json"));
 
-  /// Another usual unit of a sign.
+  /// Another common unit for a vital sign.
   ///
-  /// @param size one such unit, expressed in the `usual` one
-  /// @param assumedUnder a column without a unit has this one if most of its values are lower
+  /// @param size the size of this unit, expressed in the `usual` unit
+  /// @param assumedUnder a column without a unit is assumed to use this unit if most of its values
+  ///   are below this
   private record OtherUnit(
       String sign, String usual, String unit, double size, double assumedUnder) {}
 

@@ -32,8 +32,7 @@ public record Quantity(String number, String unit) {
     }
   }
 
-  /// The number of a cell with the mark of an abnormal or doubtful value, such as `78*` or `39.8
-  /// (H)`.
+  /// Parses a cell whose number is flagged as abnormal or doubtful, such as `78*` or `39.8 (H)`.
   public static Optional<Quantity> marked(String cell) {
     Matcher match = MARKED.matcher(cell);
     return match.matches() && Numbers.isNumber(match.group(1))
@@ -54,7 +53,7 @@ public record Quantity(String number, String unit) {
         : Optional.empty();
   }
 
-  /// The number, if its mark is a decimal mark.
+  /// Returns the number, treating a comma or point as the decimal mark.
   public double value() {
     return Numbers.parse(number.replace(',', '.'), '.');
   }

@@ -29,16 +29,17 @@ public record Template(
     Optional<Double> maxDamaged,
     Optional<List<FileAnswer>> files) {
 
-  /// The answer that a table has no column of persons, or that a column is not a sign.
+  /// The answer that says a table has no person column, or that a column is not a vital sign.
   public static final String NONE = "none";
 
   /// The `clock.rate` of a list of the intervals between beats.
   public static final String BEATS = "beats";
 
-  /// Where the time of a row is, and how it is written.
+  /// Which column holds the time of a row, and how it is written.
   ///
-  /// @param date a column with the date, when `column` has only the time of day
-  /// @param rate of a table without times: rows per second, also as `1/60`, or [#BEATS]
+  /// @param date the column with the date, if `column` has only the time of day
+  /// @param rate for a table without times: the rows per second, which may be a fraction such as
+  ///   `1/60`, or [#BEATS]
   public record Timing(
       Optional<String> column,
       Optional<String> date,
@@ -60,9 +61,9 @@ public record Template(
   public record Measurements(
       Optional<String> channel, Optional<String> value, Optional<String> unit) {}
 
-  /// When two rows are the same measurement, and which is kept when their values differ.
+  /// Defines when two rows are the same measurement, and which one is kept if their values differ.
   ///
-  /// @param key the columns that belong to the key besides person, time and channel
+  /// @param key the columns that belong to the key in addition to person, time and channel
   public record Duplicates(List<String> key, Optional<Conflict> conflict) {}
 
   public enum Conflict {
@@ -71,15 +72,15 @@ public record Template(
     FAIL
   }
 
-  /// What is computed.
+  /// Selects and configures the computation.
   ///
-  /// @param name absent to choose by the recording
-  /// @param lead of an ECG
-  /// @param spo2Scale of NEWS2: 1 or 2
-  /// @param cleaned false leaves `cleaned.csv` out
-  /// @param script a stored script of the lab, which runs after the built-in algorithm
-  /// @param environment the stored environment of that script
-  /// @param setting a ward by default
+  /// @param name the method; if absent, it is chosen according to the recording
+  /// @param lead the ECG lead to analyse
+  /// @param spo2Scale the NEWS2 SpO2 scale, 1 or 2
+  /// @param cleaned false to omit `cleaned.csv`
+  /// @param script a lab's stored script, which runs after the built-in algorithm
+  /// @param environment the stored environment for that script
+  /// @param setting defaults to a ward
   /// @param news2 false for children, to whom the score and its thresholds don't apply
   public record Algorithm(
       Optional<Method> name,
@@ -95,7 +96,7 @@ public record Template(
       Optional<Setting> setting,
       Optional<Boolean> news2) {}
 
-  /// Where a recording was made, which decides what is ordinary in it.
+  /// Where a recording was made, which determines what counts as normal in it.
   public enum Setting {
     WARD,
     SLEEP,
@@ -139,9 +140,10 @@ public record Template(
                 .findFirst());
   }
 
-  /// Returns this template with one setting changed, as the answer to a [Doubt] does it.
+  /// Returns this template with one setting changed. This is how the answer to a [Doubt] is
+  /// applied.
   ///
-  /// @param setting such as `clock.format`
+  /// @param setting the setting's path, such as `clock.format`
   /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT
   public Template answer(String setting, String value) {
     return TemplateJson.with(this, setting, value);
@@ -155,7 +157,8 @@ public record Template(
     return withFiles(Stream.concat(files.orElse(List.of()).stream(), Stream.of(answer)).toList());
   }
 
-  /// The template of one file, which has the settings for that file and names no other.
+  /// Returns the template for one file, with that file's settings applied and all per-file settings
+  /// removed.
   public Template forFile(String path) {
     Template own = withFiles(List.of());
     for (FileAnswer answer : files.orElse(List.of())) {

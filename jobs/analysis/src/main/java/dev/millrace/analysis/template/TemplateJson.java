@@ -79,7 +79,8 @@ public final class TemplateJson {
     return parse(new String(RecordJson.bytes(fields), UTF_8));
   }
 
-  /// The columns of a template in which a name stands for a sign, or for none.
+  /// Returns the template's columns, changed so that `name` refers to the given vital sign, or to
+  /// no sign.
   private static List<Column> withMeaning(Template template, String name, String sign) {
     String folded = Column.fold(name);
     Optional<Column> found = template.listed(sign).or(() -> OptionalSigns.named(sign));

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The stored files that a template names as a lab's own algorithm. They have no versions, so each
-/// job takes the current ones.
+/// The stored script and environment that a template specifies as a lab's own algorithm. The
+/// references have no versions, so each job uses the current ones.
 public record TemplateScript(ObjectRef file, Optional<ObjectRef> environment) {
   private static final Map<String, String> INTERPRETERS =
       Map.of("py", "python3", "r", "Rscript", "sh", "bash");
@@ -51,7 +51,8 @@ public record TemplateScript(ObjectRef file, Optional<ObjectRef> environment) {
     return Stream.concat(Stream.of(file), environment.stream()).toList();
   }
 
-  /// The settings by which a job pins these files, and checks the rights on them.
+  /// Returns the program settings that make a job pin these files and check the caller's
+  /// permissions on them.
   public ProgramSettings settings() {
     return ProgramSettings.NONE
         .withFiles(List.of(new WithFiles(file.bucket(), file.key().value())))

@@ -64,7 +64,7 @@ public final class Units {
     return Map.entry(Pattern.compile(written), unit);
   }
 
-  /// One spelling, in lower case, for each well-known unit. Absent for any other text.
+  /// Returns the canonical, lower-case spelling of a well-known unit, or empty for any other text.
   public static Optional<String> known(String written) {
     if (written.isEmpty() || written.length() > 40) {
       return Optional.empty();
@@ -88,7 +88,8 @@ public final class Units {
     return Optional.empty();
   }
 
-  /// A text that is equal for all spellings of a unit, also of one that is not well known.
+  /// Returns a key for comparing units, which is equal for all spellings of a unit, even one that
+  /// is not well known.
   public static String key(String written) {
     return known(written).orElseGet(() -> Column.fold(written));
   }

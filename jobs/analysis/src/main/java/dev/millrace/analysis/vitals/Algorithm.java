@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /// Computes results from cleaned values. It depends on nothing but them and the template.
 public interface Algorithm {
-  /// Takes the next values, in the order of person and time.
+  /// Adds the next values. They arrive ordered by person and time.
   void add(Moment moment) throws IOException;
 
   /// Completes the files and the findings.

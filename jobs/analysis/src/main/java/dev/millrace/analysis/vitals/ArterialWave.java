@@ -15,13 +15,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.DoubleFunction;
 
-/// Takes the systolic, diastolic and mean pressure from the wave of an arterial line: the highest,
-/// lowest and mean sample of every two seconds. Not thread-safe.
+/// Derives the systolic, diastolic and mean pressure from the waveform of an arterial line, as the
+/// highest, lowest and mean sample in each two-second window. Not thread-safe.
 public final class ArterialWave {
-  /// A slower channel has measurements, and is not a wave.
+  /// The minimum sampling rate of a waveform. A slower channel holds individual measurements.
   public static final double MIN_HERTZ = 20;
 
-  /// A window has a whole beat at any rate from 30 a minute.
+  /// A window of this length contains a whole beat at any heart rate of 30 per minute or more.
   private static final double WINDOW_SECONDS = 2;
 
   private static final List<String> PARTS = List.of("Sys", "Dias", "Mean");

@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The episodes, extremes and observed time of one sign. A value holds until the next one, and
-/// before a gap for one usual interval. Values with the same time share that length. Not
-/// thread-safe.
+/// Tracks the episodes, extremes and observed time of one vital sign. Each value is assumed to last
+/// until the next one or, before a gap, for one usual interval. Values with the same time share
+/// that duration. Not thread-safe.
 final class Burden {
-  /// A value that is further from the next one is a spot check: it says nothing about the time
-  /// between them.
+  /// A value that is further than this from the next one is a spot check, which says nothing about
+  /// the time between them.
   static final long SPOT_MICROS = 90 * 60_000_000L;
 
   private final Extremes course = new Extremes();
@@ -107,7 +107,7 @@ final class Burden {
     }
   }
 
-  /// Says that a gap begins, or that the series ends.
+  /// Records that a gap begins, or that the series ends.
   void interrupt(long micros) throws IOException {
     holdUntil(micros, observedMicros == 0 && micros == heldSinceMicros);
     below.end();
@@ -155,9 +155,10 @@ final class Burden {
     heldCount = 0;
   }
 
-  /// The figures of the sign, after its series has ended.
+  /// Returns the statistics of the vital sign. Call this after its series has ended.
   ///
-  /// @param detailed whether the report has room for lists
+  /// @param detailed whether to include full lists, which the report has space for only for its
+  ///   first signs
   Report.Sign sign(
       Report.Channel values,
       long gaps,

@@ -11,13 +11,15 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The cells of one row that are not empty, in two arrays, because a table may have billions. A
-/// cell with several numbers is several cells of one field. Not thread-safe.
+/// The non-empty cells of one row. They are stored in two arrays instead of as objects, because a
+/// table may have billions. A cell with several numbers becomes several cells of the same field.
+/// Not thread-safe.
 public final class Cells {
   public enum State {
     VALUE(0),
     FLAGGED(1),
-    /// A number that stands for its text, such as 70 for `<70`, or °C for a stray value in °F.
+    /// A number inferred from the cell's text, such as 70 for `<70`, or the value in °C for a stray
+    /// value in °F.
     INFERRED(2),
     /// The cell's number is what the text means for NEWS2, or NaN.
     TEXT(3),
@@ -25,7 +27,7 @@ public final class Cells {
     NO_SIGNAL(5),
     IMPOSSIBLE(6),
     NOT_A_NUMBER(7),
-    /// A text that says that the value is under or over the scale of the device, or an alarm.
+    /// Text that reports a value beyond the device's scale, or an alarm.
     OFF_SCALE(8);
 
     private final int code;
@@ -152,7 +154,8 @@ public final class Cells {
     return bytes;
   }
 
-  /// Each cell begins with its field and state. One more bit says that its number fits a `float`.
+  /// Serializes the cells. Each begins with its field and state, plus one bit that says whether its
+  /// number is stored as a `float`.
   public void write(ByteBuffer out) {
     out.putShort((short) size);
     for (int i = 0; i < size; i++) {

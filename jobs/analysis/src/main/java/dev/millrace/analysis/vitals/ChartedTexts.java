@@ -20,7 +20,8 @@ public final class ChartedTexts {
           "(?i)\\b(?:asy(?:s|stol[ei]e?)?|v(?:ent(?:ricular)?)?[-. ]*(?:fib|tach)\\w*|vf|(?<!sleep[- ])apn(?:o?ea|oe)?|cardiac arrest|code blue)\\b");
   private static final Pattern ARREST = Pattern.compile("(?i)\\basy|fib|\\bvf|arrest|code blue");
 
-  /// A denial reaches over these words only, so "no pulse asystole" denies nothing.
+  /// The words that a negation may span. Any other word ends it, so "no pulse asystole" does not
+  /// deny the asystole.
   private static final String LISTED =
       "(?:any|further|more|new|episodes?|signs?|runs?|evidence|of|in|n?or|oder|n?s?vt|af|pauses|ectopy|"
           + CRITICAL.pattern()
@@ -44,7 +45,7 @@ public final class ChartedTexts {
   private final BitSet alarming = new BitSet();
   private final BitSet filled = new BitSet();
 
-  /// Holds the last text of each field that needs no second look. Most rows repeat it.
+  /// The last text of each field that need not be checked again. Most rows repeat it.
   private final String[] seen;
 
   private Optional<Report.Quote> alarm = Optional.empty();
@@ -65,7 +66,7 @@ public final class ChartedTexts {
     return column.news2().isEmpty() && NOTES.matcher(Column.fold(column.name())).matches();
   }
 
-  /// Whether a text names an asystole, a ventricular rhythm or an apnoea, and does not deny it.
+  /// Whether a text mentions asystole, a ventricular arrhythmia or apnoea without negating it.
   public static boolean namesAlarm(String text) {
     String words = text.replace('_', ' ');
     return CRITICAL
@@ -79,7 +80,7 @@ public final class ChartedTexts {
                 && !DENIED_AFTER.matcher(words).region(word.end(), words.length()).lookingAt());
   }
 
-  /// Whether the text of an alarm says that the heart does not pump.
+  /// Whether the text of an alarm indicates a cardiac arrest.
   public static boolean namesArrest(String alarm) {
     return ARREST.matcher(alarm.replace('_', ' ')).find();
   }
@@ -147,7 +148,7 @@ public final class ChartedTexts {
     return oxygen.most();
   }
 
-  /// Begins the next person.
+  /// Resets the state for the next person.
   void clear() {
     filled.clear();
     alarming.clear();

@@ -2,7 +2,7 @@ package dev.millrace.analysis.vitals;
 
 /// A range of one column of [EvenRows] as arrays, which are reused. Not thread-safe.
 final class ColumnSlice {
-  /// The times in the charts.
+  /// The time of each value on the charts' axis.
   final double[] seconds = new double[EvenRows.MAX_ROWS];
 
   final double[] values = new double[EvenRows.MAX_ROWS];

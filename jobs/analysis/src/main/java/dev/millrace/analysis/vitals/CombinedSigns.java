@@ -14,15 +14,17 @@ import java.util.stream.IntStream;
 final class CombinedSigns {
   private static final long SECOND = 1_000_000;
 
-  /// A value counts for as long as in a round.
+  /// How long a value keeps counting, which is the same as the length of a round.
   private static final long FRESH_MICROS = 900 * SECOND;
 
-  /// No parameter has a band that begins above this.
+  /// The highest value in the lookup tables, in tenths. No parameter has a band that begins above
+  /// it.
   private static final int MAX_TENTHS = 2500;
 
   private record Trigger(int points, long micros, Severity severity) {}
 
-  /// The worst one is the last. The times keep one false sample from counting.
+  /// The triggers, in order of increasing severity. Their minimum durations keep a single false
+  /// sample from counting.
   private static final List<Trigger> TRIGGERS =
       List.of(
           new Trigger(5, 60 * SECOND, Severity.MODERATE),
@@ -33,7 +35,8 @@ final class CombinedSigns {
   private final Timeline timeline;
   private final int[] scored;
 
-  /// Holds, for each field, the points of each tenth of its unit; nothing for other signs.
+  /// A lookup table for each field, giving the points for each value in tenths of its unit. It is
+  /// empty for signs that are not scored.
   private final byte[][] bands;
 
   private final int[] points;
@@ -67,7 +70,8 @@ final class CombinedSigns {
     this.valueMicros = new long[bands.length];
   }
 
-  /// Where a template has wider limits than the standard one, values within them have no points.
+  /// Builds the lookup table for a column. If the template has wider limits than the standard one,
+  /// values within those limits score no points.
   private static byte[] bands(Column column, SignTables tables) {
     if (!tables.news2() || column.news2().isEmpty() || !column.hasLimits()) {
       return new byte[0];
@@ -90,7 +94,8 @@ final class CombinedSigns {
     return bands;
   }
 
-  /// Begins the next moment. The values before it have held until then, but not through a gap.
+  /// Begins the next moment. The previous values are assumed to have lasted until then, but not
+  /// across a gap.
   void advanceTo(long micros) {
     long step = moments++ == 0 ? 0 : Math.max(0, micros - lastMicros);
     if (total >= TRIGGERS.getFirst().points || heldMicros[0] > 0) {
@@ -100,7 +105,7 @@ final class CombinedSigns {
     lastMicros = micros;
   }
 
-  /// Adds a value of the current moment. NaN withdraws the one before.
+  /// Adds a value for the current moment. NaN cancels the field's previous value.
   void add(int field, double value) {
     byte[] own = bands[field];
     if (own.length > 0) {
@@ -115,7 +120,8 @@ final class CombinedSigns {
     return own[Math.clamp((int) (value * 10 + 0.5), 0, MAX_TENTHS)];
   }
 
-  /// Returns the most points that some values add to the present ones. The extremes have the most.
+  /// Returns the most points that any value in the slice would add to the field's current points.
+  /// Only the extremes need to be checked.
   int highestRise(int field, ColumnSlice slice) {
     byte[] own = bands[field];
     return own.length == 0
@@ -136,7 +142,8 @@ final class CombinedSigns {
     }
   }
 
-  /// Whether the signs have been at a trigger for so long that a 0 must not withdraw any points.
+  /// Whether the signs have been at a trigger for so long that a dropped 0 must not cancel any
+  /// points.
   boolean isInEpisode() {
     return heldMicros[0] >= EpisodeZeros.MIN_SEEN_MICROS;
   }
@@ -163,7 +170,7 @@ final class CombinedSigns {
     }
   }
 
-  /// Sums the points. A parameter with several columns has those of the worst.
+  /// Sums the points. A parameter with several columns uses the worst of them.
   private int score() {
     int score = 0;
     int most = 0;

@@ -7,14 +7,15 @@ import dev.millrace.analysis.template.Template;
 import java.io.IOException;
 import java.util.function.DoubleFunction;
 
-/// A vital sign that is computed from a wave. It gets the figures that a column with the same
-/// values would get, so the form of a recording does not decide its outcome. Not thread-safe.
+/// A vital sign that is computed from a waveform. It gets the same statistics as a column with the
+/// same values would, so that the outcome does not depend on the format of the recording. Not
+/// thread-safe.
 public final class DerivedSign {
   private final SignSeries series;
   private final Column column;
   private long lastMicros;
 
-  /// @param clock writes seconds as a time of the recording
+  /// @param clock formats seconds as a time in the recording
   public DerivedSign(Column column, Template template, DoubleFunction<String> clock) {
     this.column = column;
     this.series =

@@ -19,7 +19,7 @@ final class Desaturations {
   private static final int BASELINE_SECONDS = 120;
   private static final int SWING_POINTS = 4;
 
-  /// Samples that were scaled from whole numbers miss them by up to this.
+  /// Samples that were scaled from whole numbers may differ from them by up to this.
   private static final double TOLERANCE = 0.01;
 
   /// The ring has a value for each second. Its length is a power of two.
@@ -67,7 +67,7 @@ final class Desaturations {
               ? Math.max(MIN_SECONDS, before + 1)
               : value <= baseline - depth ? before + 1 : 0;
       count += before < MIN_SECONDS && fallenSeconds >= MIN_SECONDS ? 1 : 0;
-      // The level of a long fall becomes the baseline.
+      // After a long desaturation, its level becomes the new baseline.
       if (fallenSeconds == 0 || fallenSeconds > BASELINE_SECONDS) {
         baseline = mean;
       }
@@ -150,7 +150,7 @@ final class Desaturations {
     byFour.baseline = 0;
   }
 
-  /// The number of falls by 3 or by 4 points.
+  /// Returns the number of desaturations of 3 or of 4 points.
   long count(int points) {
     return (points == 3 ? byThree : byFour).count;
   }

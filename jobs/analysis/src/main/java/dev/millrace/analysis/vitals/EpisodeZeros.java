@@ -5,11 +5,12 @@ import dev.millrace.client.operation.CohortOperations.Severity;
 import java.util.List;
 import java.util.Optional;
 
-/// Judges the dropped zeros before, in and after the episodes of one limit as if each episode had
-/// gone on through them. A *run* is all that lies between two values within the limit. Not
-/// thread-safe. See `docs/design/analysis.md`.
+/// Assesses the dropped zeros before, during and after the episodes beyond one limit, as if each
+/// episode had continued through them. A *run* is everything between two values that are within the
+/// limit. Not thread-safe. See `docs/design/analysis.md`.
 final class EpisodeZeros {
-  /// A sensor that slips writes false values for a moment. They are not extended.
+  /// Abnormal values must last this long to be extended through zeros, because a slipping sensor
+  /// writes false values for a moment.
   static final long MIN_SEEN_MICROS = 10_000_000;
 
   private final List<Threshold> thresholds;
@@ -38,7 +39,8 @@ final class EpisodeZeros {
     }
   }
 
-  /// Ends a run whose values were so long beyond the limit, and beyond each threshold.
+  /// Ends a run. `seenMicros` is how long its values were beyond the limit, and `beyondMicros` how
+  /// long they were beyond each threshold.
   void endRun(long seenMicros, long[] beyondMicros) {
     if (runMicros > 0 && seenMicros >= MIN_SEEN_MICROS) {
       allMicros += runMicros;
@@ -71,9 +73,10 @@ final class EpisodeZeros {
     return addedMicros[threshold];
   }
 
-  /// Returns the worst zeros, if they make the episodes more severe than was `seen`.
+  /// Returns the worst stretch of zeros, if the zeros would make the episodes more severe than
+  /// `seen`.
   ///
-  /// @param addUp whether all episodes and their zeros together call for a look
+  /// @param addUp whether all episodes and their zeros together are long enough to need review
   Optional<Report.Zeros> finish(String sign, Severity seen, boolean addUp) {
     Severity reached = severity == Severity.MILD && addUp ? Severity.MODERATE : severity;
     if (reached.compareTo(seen) <= 0) {

@@ -10,13 +10,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// Follows one sign beyond one of its limits. It writes each run of such values, sums their time
-/// and area, and keeps the worst runs. Not thread-safe.
+/// Tracks the episodes in which one vital sign is beyond one of its limits. It writes each run of
+/// such values, sums their time and area, and keeps the worst runs. Not thread-safe.
 final class Episodes {
   private static final double MINUTE_MICROS = 60e6;
   private static final int MAX_KEPT = 20;
 
-  /// Brief runs are not mild once they add up to this multiple of a threshold's time.
+  /// Brief runs are no longer mild once their total reaches this multiple of a threshold's
+  /// duration.
   private static final int REPEATS = 5;
 
   private final SignTables tables;
@@ -29,13 +30,13 @@ final class Episodes {
   /// The limit, or NaN if the sign has none.
   private final double limit;
 
-  /// Whether the limit is that of the template, whose episodes are written.
+  /// Whether this is the template's limit, whose episodes are written to the result.
   private final boolean listed;
 
   private final List<Threshold> thresholds;
 
-  /// Holds, for each threshold, how long the values were beyond it since they left the limit. A gap
-  /// does not end that.
+  /// How long the values have been beyond each threshold since they crossed the limit. A gap does
+  /// not reset this.
   private final long[] beyondMicros;
 
   /// Holds, for each threshold, how long the values of the whole series were beyond it.
@@ -90,8 +91,8 @@ final class Episodes {
     return new Episodes(tables, person, column, 1, column.high(), true);
   }
 
-  /// The runs under a threshold that lies within the lower limit, as three points of NEWS2 for an
-  /// SpO2 of 91 do.
+  /// Tracks the runs below a threshold that is still within the lower limit. For example, an SpO2
+  /// of 91 already scores three NEWS2 points.
   static Episodes nearlyBelow(SignTables tables, String person, Column column) {
     Optional<Double> level =
         Threshold.of(column, -1, tables).stream()
@@ -101,9 +102,10 @@ final class Episodes {
     return new Episodes(tables, person, column, -1, level, false);
   }
 
-  /// Adds a value that holds for `lengthMicros`.
+  /// Adds a value that lasts for `lengthMicros`.
   ///
-  /// @param single whether it is a spot check, so that nothing says that it was brief
+  /// @param single whether the value is a spot check, so that it can't be assumed to have been
+  ///   brief
   void add(long micros, double value, long lengthMicros, boolean single) throws IOException {
     if (isBeyond(value)) {
       addBeyond(micros, value, lengthMicros, single);
@@ -150,7 +152,7 @@ final class Episodes {
     }
   }
 
-  /// Adds dropped zeros, which change no figure.
+  /// Adds dropped zeros, which do not affect any statistic.
   void addZeros(long fromMicros, long lengthMicros) {
     zeros.add(fromMicros, lengthMicros);
     beyond = true;

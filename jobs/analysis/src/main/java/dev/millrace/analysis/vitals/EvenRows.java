@@ -3,9 +3,9 @@ package dev.millrace.analysis.vitals;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Consecutive rows of one person that are evenly spaced in time, and have an ordinary value in
-/// each of the same fields. Most rows of a monitor are like this, and need no objects of their own.
-/// Immutable. See decision 228.
+/// A compact block of consecutive rows of one person that are evenly spaced in time and have
+/// ordinary values in the same fields. Most monitor rows are like this, so they need no objects of
+/// their own. Immutable. See decision 228.
 public final class EvenRows {
   public static final int MAX_ROWS = 1024;
 

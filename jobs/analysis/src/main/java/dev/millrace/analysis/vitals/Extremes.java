@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// The lowest and highest values of a sign in a few equal steps of time. The steps double in length
-/// whenever the series outgrows them. Not thread-safe.
+/// Tracks the lowest and highest values of a vital sign in a fixed number of equal time steps, for
+/// a sparkline. The steps double in length whenever the series outgrows them. Not thread-safe.
 final class Extremes {
   private static final int STEPS = 48;
 

@@ -9,13 +9,14 @@ import java.util.Optional;
 final class FrozenValues {
   private static final long MIN_MICROS = 2 * 3_600_000_000L;
 
-  /// A few rounds may agree by chance.
+  /// The minimum number of repeated values, because a few rounds may agree by chance.
   private static final int MIN_REPEATS = 20;
 
-  /// Signs that change less often than this, but do change, are steady and not frozen.
+  /// Signs that change at least once, but fewer than this many times, are considered steady instead
+  /// of frozen.
   private static final int MIN_CHANGES = 10;
 
-  /// A step is a gap if it is longer than this, and than three times the step before it.
+  /// A step is a gap if it is longer than both this and three times the previous step.
   private static final long MIN_GAP_MICROS = 10 * 60_000_000L;
 
   private final double[] last;

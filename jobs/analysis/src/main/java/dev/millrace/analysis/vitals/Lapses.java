@@ -8,17 +8,18 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Finds where one sign of one person has no usable value for long, and the cells that have a text
-/// in its place. Not thread-safe.
+/// Finds the long periods in which one person's vital sign has no usable value, and the cells that
+/// have text in place of a value. Not thread-safe.
 final class Lapses {
   private static final long MINUTE = 60_000_000;
   private static final long LONG_GAP = 10 * MINUTE;
   private static final long LONG_GAP_OF_CUFF = 60 * MINUTE;
 
-  /// A watch is taken off to be charged.
+  /// The gap allowed in daily life, where a watch is taken off to be charged.
   private static final long LONG_GAP_OF_DAILY_LIFE = 240 * MINUTE;
 
-  /// A sign with some steps this short in a row was monitored, and not only taken in rounds.
+  /// A vital sign with `MONITORED_STEPS` consecutive steps this short was monitored continuously,
+  /// not just measured in rounds.
   private static final long MONITORED_STEP = 5 * MINUTE;
 
   private static final int MONITORED_STEPS = 5;
@@ -75,7 +76,8 @@ final class Lapses {
     }
   }
 
-  /// Notes a cell that is not a number. A monitor's message such as `probe off` is only a gap.
+  /// Records a cell that is not a number. A monitor's message such as `probe off` is treated as a
+  /// gap only.
   void unreadable(long micros, String text) {
     if (limited && (intermittent || text.chars().anyMatch(Character::isDigit))) {
       unreadable = Optional.of(counted(unreadable, micros, text));
@@ -97,8 +99,8 @@ final class Lapses {
     }
   }
 
-  /// Notes the last value before a time without any. It is a lapse if it would be a finding had it
-  /// held through the first five minutes of that time.
+  /// Records the last value before a period without values. It is reported if it would have been a
+  /// finding had it lasted through the first five minutes of that period.
   void lastValue(long micros, double value, long unseenMicros) {
     if (cutOff.isEmpty()
         && Threshold.isReached(
@@ -107,9 +109,10 @@ final class Lapses {
     }
   }
 
-  /// Notes a gap. One or two rounds may be left out, but none may be without a signal.
+  /// Records a gap. Skipping one or two rounds is tolerated, but not if a value in the gap was
+  /// dropped.
   ///
-  /// @param dropped whether a value in it was dropped
+  /// @param dropped whether a value in the gap was dropped
   void gap(long from, long to, long intervalMicros, boolean dropped) {
     long least = intermittent && intervalMicros > 2 * MINUTE ? LONG_GAP_OF_CUFF : LONG_GAP;
     if (to - from >= least && (dropped || to - from > 2.5 * intervalMicros)) {
@@ -118,7 +121,8 @@ final class Lapses {
   }
 
   /// @param lastMicros the time of the person's last row
-  /// @param detailed whether the report has room for lists
+  /// @param detailed whether to include full lists, which the report has space for only for its
+  ///   first signs
   Optional<Report.Lapses> finish(long lastMicros, boolean detailed) {
     boolean slowed = shortSteps == MONITORED_STEPS && step.length() > SLOWEST_STEP;
     Span longest = slowed && gap.length() == 0 ? step : gap;

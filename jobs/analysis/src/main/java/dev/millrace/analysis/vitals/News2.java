@@ -66,9 +66,9 @@ public final class News2 {
         : band(percent, 3, 84, 2, 86, 1, 88, 0);
   }
 
-  /// Looks a value up.
+  /// Returns the points for a value.
   ///
-  /// @param bands pairs of the first value of a band and its points, ascending
+  /// @param bands pairs of each band's first value and its points, in ascending order
   private static int band(long value, int lowest, int... bands) {
     int points = lowest;
     for (int i = 0; i < bands.length && value >= bands[i]; i += 2) {

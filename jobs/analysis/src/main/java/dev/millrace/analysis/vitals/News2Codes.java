@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Reads the texts that charts have for oxygen and consciousness.
+/// Interprets the text that ward charts use for oxygen and consciousness.
 public final class News2Codes {
   private static final Pattern AIR =
       Pattern.compile("(?:on )?(?:room )?air|r/?a|a|no|none|nil|false|nein|(?:raum)?luft");
@@ -29,11 +29,11 @@ public final class News2Codes {
 
   private News2Codes() {}
 
-  /// Returns 1 for oxygen and for anything but alert, 0 for air and alert, and NaN for any other
-  /// text.
+  /// Returns 1 for supplemental oxygen or any state other than alert, 0 for room air or alert, and
+  /// NaN for any other text.
   ///
-  /// @param yesOrNo whether `N` means no, and not a nasal cannula
-  /// @param unit that of an amount of oxygen without a unit of its own
+  /// @param yesOrNo whether `N` means "no" instead of "nasal cannula"
+  /// @param unit the unit to assume for an amount of oxygen that has none
   public static double of(
       Column.Parameter parameter, String written, boolean yesOrNo, OxygenUnit unit) {
     String text = written.length() > MAX_CHARS ? "" : written.toLowerCase(Locale.ROOT);

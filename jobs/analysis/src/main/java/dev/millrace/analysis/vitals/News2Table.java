@@ -24,11 +24,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Scores the rounds of a recording, and writes `news2.csv`. Not thread-safe.
+/// Calculates the NEWS2 score for each round of observations, and writes `news2.csv`. Not
+/// thread-safe.
 ///
-/// A round takes values for up to 15 minutes, until a parameter comes again. What it lacks is taken
-/// from the 15 minutes before, unless that value is part of a complete score: a monitor goes on
-/// while a nurse enters the other values.
+/// A round collects values for up to 15 minutes, or until a parameter repeats. Missing parameters
+/// are filled in from the preceding 15 minutes, because a monitor keeps running while a nurse
+/// enters the other values. A value that is already part of a complete score is not reused.
 final class News2Table {
   /// A round with fewer parameters is counted, but not written.
   private static final int MIN_WRITTEN = 4;
@@ -138,8 +139,8 @@ final class News2Table {
     }
   }
 
-  /// Returns the parameters of a row. When two columns have one parameter, the one that the
-  /// template lists first counts. Oxygen counts if any column has it.
+  /// Returns the parameters in a row. If two columns provide the same parameter, the one that the
+  /// template lists first is used. Oxygen counts as given if any column says so.
   private Map<Parameter, Double> parameters(Cells cells) {
     Map<Parameter, Double> own = new EnumMap<>(Parameter.class);
     Map<Parameter, Integer> chosen = new EnumMap<>(Parameter.class);
@@ -176,7 +177,7 @@ final class News2Table {
             !ofRound.contains(parameter)
                 && Math.abs(roundMicros - valueMicros.getOrDefault(parameter, roundMicros))
                     > ROUND_MICROS);
-    // A monitor's few signs are not scored again and again with one old value.
+    // Avoid scoring a monitor's few signs over and over together with one old value.
     boolean written =
         values.size() >= MIN_WRITTEN
             && (ofRound.size() >= MIN_WRITTEN || !ofLastRound.containsAll(ofRound));
@@ -201,8 +202,8 @@ final class News2Table {
     ofRound.clear();
   }
 
-  /// Three points in a nurse's round count at once. For a monitor's values, [Threshold] asks for
-  /// some time.
+  /// Records parameters that score three points. In a nurse's round, they count immediately. A
+  /// monitor's values must persist for a time, which [Threshold] defines.
   private void noteRed(Map<Parameter, Integer> points, boolean round) {
     values.forEach((parameter, value) -> {
       if (points.getOrDefault(parameter, 0) == RED_POINTS

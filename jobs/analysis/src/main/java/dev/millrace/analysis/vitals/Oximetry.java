@@ -13,7 +13,7 @@ final class Oximetry {
   private final Desaturations falls = new Desaturations();
   private final long[] microsAt = new long[101];
 
-  /// The time in which values come often enough to show a fall.
+  /// The total time in which values are frequent enough to show a desaturation.
   private long denseMicros;
 
   /// Adds a value that holds for `lengthMicros`.
@@ -31,14 +31,15 @@ final class Oximetry {
     falls.restart();
   }
 
-  /// The falls by 3 or by 4 points in an hour. Absent if the values are mostly too far apart.
+  /// Returns the number of desaturations of 3 or of 4 points per hour, or empty if most values are
+  /// too far apart.
   Optional<Double> index(int points) {
     return denseMicros > 0 && 2 * denseMicros >= Arrays.stream(microsAt).sum()
         ? Optional.of(SignTables.rounded(falls.count(points) / (denseMicros / HOUR_MICROS)))
         : Optional.empty();
   }
 
-  /// Call it only after some time was observed.
+  /// Returns the oximetry statistics. Call this only after some time has been observed.
   Report.Oximetry figures(boolean withHistogram) {
     double under = (double) Arrays.stream(microsAt, 0, T90_PERCENT).sum();
     return new Report.Oximetry(

@@ -5,13 +5,15 @@ import dev.millrace.analysis.template.OxygenUnit;
 import java.util.Optional;
 import java.util.function.DoubleFunction;
 
-/// Finds the most oxygen that one person was given, in litres a minute. A share counts as the flow
-/// that gives it through a cannula: 4 points for each litre. Not thread-safe.
+/// Finds the highest oxygen flow that one person was given, in litres per minute. A concentration
+/// counts as the flow that would produce it through a nasal cannula, at 4 percentage points per
+/// litre. Not thread-safe.
 ///
 /// A number from 0.21 to 1 without a unit may be a flow or a fraction. Flowmeters have steps of a
-/// quarter, so any other such number shows that all are fractions. Otherwise they are flows if the
-/// person has another flow, or only 1, which also means yes. A number from 18 to 20 without a unit
-/// is a flow, unless the person has readings of 21, which come from a sensor in room air.
+/// quarter litre, so any other value in that range shows that all of them are fractions. Otherwise,
+/// they are flows if the person has another flow, or if the only such value is 1, which can also
+/// mean "yes". A number from 18 to 20 without a unit is a flow, unless the person also has readings
+/// of 21, which come from a sensor in room air.
 final class OxygenSupply {
   private static final double AIR = 0.21;
   private static final double MAX_BARE_FLOW = 20;
@@ -26,7 +28,7 @@ final class OxygenSupply {
   private boolean hasQuarter;
   private boolean hasFraction;
 
-  /// @param quote quotes the cell with so many litres
+  /// @param quote creates a quotation of the cell, given the flow in litres per minute
   void add(double written, OxygenUnit unit, DoubleFunction<Report.Quote> quote) {
     double amount = unit.convert(written);
     boolean bare = unit == OxygenUnit.UNKNOWN;

@@ -13,14 +13,15 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// The course of one sign of one person. Not thread-safe.
+/// Analyses the time series of one vital sign of one person: its gaps, windows, episodes, trend and
+/// chart. Not thread-safe.
 ///
-/// Its first 256 cells say whether it is sparse: measured less often than the table has rows. An
-/// empty cell is a missing value only when the sign is not sparse, and the cells around it are more
-/// than one and a half intervals apart.
+/// The first 256 cells determine whether the sign is sparse, meaning that it is measured less often
+/// than the table has rows. An empty cell counts as a missing value only if the sign is not sparse
+/// and the surrounding cells are more than one and a half intervals apart.
 ///
-/// The usual interval is the median of the last five. A longer step is compared with the five after
-/// it too, because it may begin a slower rhythm of measurements.
+/// The usual interval is the median of the last five. A longer step is also compared with the five
+/// after it, because it may be the start of a slower measurement schedule.
 final class SignSeries {
   private static final int NEARBY_STEPS = 5;
 
@@ -41,8 +42,8 @@ final class SignSeries {
   private final List<Sample> ahead = new ArrayList<>();
   private final long[] steps = new long[NEARBY_STEPS];
 
-  /// Whether the sign may be measured from time to time, as by a cuff, with a code in the rows
-  /// between.
+  /// Whether the sign may be measured only occasionally, as by a cuff, with a placeholder code in
+  /// the rows between.
   private final boolean intermittent;
 
   private final long firstMicros;
@@ -66,10 +67,10 @@ final class SignSeries {
   private int newZeros;
   private long zerosInGap;
 
-  /// A cell that is not empty. Its value is NaN when it is missing or was dropped.
+  /// A non-empty cell. Its value is NaN if it is missing or was dropped.
   ///
-  /// @param afterCodes whether cells without a value were skipped before it
-  /// @param zeros the dropped zeros among this cell and those
+  /// @param afterCodes whether cells without a value were skipped before this one
+  /// @param zeros the number of dropped zeros among this cell and the skipped ones
   private record Sample(
       long micros,
       double value,
@@ -113,8 +114,8 @@ final class SignSeries {
 
   /// Adds a cell.
   ///
-  /// @param moment counts the person's times from 1, so that those without a cell are known. Always
-  ///   0 in a table that has no empty cells
+  /// @param moment the one-based number of this time among the person's times, which reveals the
+  ///   times that had no cell. Always 0 in a table that has no empty cells
   void add(long moment, long micros, Cells cells, int index) throws IOException {
     double value = cells.value(index);
     Cells.State state = cells.state(index);
@@ -197,7 +198,8 @@ final class SignSeries {
     return lastCellMicros != NONE && micros - lastCellMicros > intervalMicros * 3 / 2;
   }
 
-  /// Takes the waiting cells, up to a late one that has fewer than `needed` after it.
+  /// Processes the buffered cells, stopping at a late cell that has fewer than `needed` cells after
+  /// it.
   private void takeAhead(int needed) throws IOException {
     if (!measured) {
       measured = true;
@@ -294,7 +296,8 @@ final class SignSeries {
     }
   }
 
-  /// A chart can't go back, so it has the values of repeated times at the step.
+  /// Adds a value to the chart. Chart times can't go backwards, so after the clock is set back,
+  /// values with repeated times are drawn at the time of the step.
   private void draw(long micros, double value) throws IOException {
     if (chart != null) {
       drawnMicros = Math.max(drawnMicros, micros);
@@ -359,10 +362,11 @@ final class SignSeries {
     draw(from, Double.NaN);
   }
 
-  /// Ends the series.
+  /// Ends the series and returns its statistics.
   ///
   /// @param lastMicros the time of the person's last row
-  /// @param detailed whether the report has room for lists
+  /// @param detailed whether to include full lists, which the report has space for only for its
+  ///   first signs
   Report.Sign finish(long moments, long lastMicros, boolean detailed) throws IOException {
     takeAhead(0);
     zerosInGap += newZeros;
@@ -370,7 +374,7 @@ final class SignSeries {
       countEmpty(moments - lastMoment, skipped);
     }
     if (lastValueMicros != NONE) {
-      // A sign that only ceases to have rows has no gap.
+      // A sign whose rows simply stop is reported as a lapse, but is not counted as a gap.
       lapses.gap(lastValueMicros + intervalMicros, lastMicros, intervalMicros, false);
       lapses.lastValue(lastValueMicros, lastValue, Long.MAX_VALUE);
     }

@@ -60,7 +60,7 @@ record SignTables(
             "area"));
   }
 
-  /// The settings with files that are discarded.
+  /// Creates the same settings, but with output files that are discarded.
   static SignTables unwritten(String name, Template template, Timeline timeline) {
     var nowhere = new CsvWriter(OutputStream.nullOutputStream());
     return of(name, template, timeline, nowhere, nowhere, nowhere);
@@ -94,7 +94,7 @@ record SignTables(
     return table.text(person).text(column.name()).text(timeline.text().apply(fromMicros));
   }
 
-  /// A computed figure, to six decimals.
+  /// Rounds a computed statistic to six decimals.
   static double rounded(double value) {
     return Math.rint(value * 1e6) / 1e6;
   }

@@ -11,13 +11,14 @@ final class Sittings {
   /// Nobody repeats a measurement by hand this quickly, so such values come from a monitor.
   private static final long MONITOR_MICROS = 30_000_000L;
 
-  /// A sign that is measured more often in a row is being monitored.
+  /// The maximum number of repeats in one sitting. A sign that is measured more often in a row is
+  /// being monitored.
   private static final int MAX_REPEATS = 4;
 
   private boolean diary;
   private int repeats;
 
-  /// Decides from the first steps between the readings.
+  /// Decides whether the series is a diary, based on the first intervals between its readings.
   void detect(long[] stepMicros) {
     long brief = LongStream.of(stepMicros).filter(step -> step <= MAX_REPEAT_MICROS).count();
     long apart = LongStream.of(stepMicros).filter(step -> step > Burden.SPOT_MICROS).count();

@@ -16,14 +16,16 @@ import java.util.stream.IntStream;
 /// The levels are the bands of NEWS2 (Royal College of Physicians, 2017) and the events of the WARD
 /// project (trial NCT04305262). `docs/analysis-cohort.md` names the source of each level and time.
 record Threshold(double level, double seconds, Severity severity) {
-  /// How far a sign that NEWS2 does not know must be beyond its limit, as a share of the limit.
+  /// How far beyond its limit a sign without published thresholds must be, as a fraction of the
+  /// limit.
   private static final double FAR = 0.15;
 
   private static final Set<Column.Parameter> DEPEND_ON_AGE =
       Set.of(Column.Parameter.PULSE, Column.Parameter.RESPIRATION, Column.Parameter.SYSTOLIC);
 
-  /// The thresholds on one side of a sign, in its unit. A template that allows more than the
-  /// standard one, as for a child or for chronic lung disease, moves them out to its limit.
+  /// Returns the thresholds on one side of a vital sign, in the sign's unit. If the template has
+  /// wider limits than the standard one, as for a child or for chronic lung disease, the thresholds
+  /// are moved out to those limits.
   ///
   /// @param side -1 for the lower limit, and 1 for the upper
   static List<Threshold> of(Column column, int side, SignTables tables) {

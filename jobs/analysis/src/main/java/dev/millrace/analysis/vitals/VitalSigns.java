@@ -34,7 +34,8 @@ public final class VitalSigns implements Algorithm {
   private final int[] signs;
   private final boolean[] isSign;
 
-  /// Other columns, such as a counter, may go on while the measurements are frozen.
+  /// Marks the fields that have a valid range. Only these are checked for frozen values, because
+  /// other columns, such as a counter, may keep changing.
   private final boolean[] hasRange;
 
   private final boolean wide;
@@ -138,8 +139,9 @@ public final class VitalSigns implements Algorithm {
     }
   }
 
-  /// Adds the rows column by column, as far as that gives the same result. The signs share their
-  /// files, so a row at which a window, a gap or an episode is written is added as a moment.
+  /// Adds the rows column by column wherever that gives the same result as adding them one at a
+  /// time. The signs share their output files, so any row that causes a window, gap or episode to
+  /// be written is added as a single moment.
   @Override
   public void addAll(String name, EvenRows rows) throws IOException {
     for (int from = 0, count = rows.count(); from < count; ) {

@@ -76,8 +76,8 @@ final class Windows {
     count = 0;
   }
 
-  /// Most signs have few values with at most one decimal, which need no comparisons. False for
-  /// others.
+  /// Sorts the window with a counting sort if possible, and returns whether it did. Most signs have
+  /// few distinct values with at most one decimal.
   private boolean sortByCounting() {
     int least = Integer.MAX_VALUE;
     int most = Integer.MIN_VALUE;

@@ -10,17 +10,18 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Tells a loose sensor from an arrest, for one person. A monitor writes 0 for both. Not
-/// thread-safe.
+/// Distinguishes a loose sensor from a cardiac arrest for one person, since a monitor writes 0 for
+/// both. Not thread-safe.
 ///
-/// A loose sensor is brief, and the patient is the same before, during and after it. See
-/// `docs/design/analysis.md`.
+/// A loose sensor is brief, and the patient's other values are the same before, during and after
+/// it. See `docs/design/analysis.md`.
 final class ZeroReadings {
   private static final long SECOND = 1_000_000;
   private static final long MINUTE = 60 * SECOND;
   private static final long NONE = Long.MIN_VALUE;
 
-  /// A sensor may be loose for this long, and the probe of an oximeter for the second time.
+  /// How long zeros may be attributed to a loose sensor: `LOOSE` in general, and `LOOSE_PROBE` for
+  /// an oximeter's probe.
   private static final long LOOSE = 210 * SECOND;
 
   private static final long LOOSE_PROBE = 330 * SECOND;
@@ -92,8 +93,8 @@ final class ZeroReadings {
       besideAbnormalMicros = 0;
     }
 
-    /// Notes whether a sign fails around these zeros. One value between zeros is the noise of a
-    /// loose lead.
+    /// Records whether a vital sign is failing around these zeros. A single value between zeros is
+    /// ignored as noise from a loose lead.
     void noteFailureOf(Sensor sign) {
       if (!critical && sign.valuesInARow > 1 && sign.isFailing()) {
         worsened = true;
@@ -101,7 +102,8 @@ final class ZeroReadings {
       }
     }
 
-    /// A high value in daily life may be exercise, in which sensors slip.
+    /// Whether the last value is abnormal. In daily life only low values count, because a high
+    /// value may be due to exercise, during which sensors slip.
     boolean isAbnormal() {
       return tables.setting() == Template.Setting.DAILY_LIFE
           ? value < column.low().orElse(0.0)
@@ -213,7 +215,8 @@ final class ZeroReadings {
   private void compare(Sensor own) {
     Predicate<Sensor> stopped =
         other -> other.isZero() && Math.abs(other.zeroMicros - own.zeroMicros) <= LOOSE;
-    // One loose sensor does not take saturation and breathing away while each pulse goes on.
+    // A single loose sensor can't explain losing both saturation and breathing while every pulse
+    // continues.
     boolean apnoea =
         own.parameter == Column.Parameter.SPO2
             && any(Column.Parameter.RESPIRATION, stopped.and(other -> other.followsValues))
@@ -274,7 +277,7 @@ final class ZeroReadings {
           Stream.concat(sensor.worst.stream(), Stream.of(found)).max(Report.Zeros.WORST_LAST);
     }
     if (!last) {
-      // A few values between long zeros are no recovery.
+      // A few values between long stretches of zeros don't count as a recovery.
       sensor.resumeByMicros = toMicros + Math.min(MINUTE, (toMicros - sensor.zeroMicros) / 3);
       sensor.zeroMicros = NONE;
       sensor.valuesInARow = 0;
@@ -319,8 +322,8 @@ final class ZeroReadings {
             && tables.setting() != Template.Setting.DAILY_LIFE);
   }
 
-  /// Returns how long zeros may pass for a loose sensor. People take off an oximeter, and outside a
-  /// ward any sensor, before they stop the recording.
+  /// Returns how long zeros may be attributed to a loose sensor. People take off an oximeter, and
+  /// outside a ward any sensor, before they stop the recording.
   private long looseMicros(Sensor sensor, boolean last) {
     if (sensor.pressureStopped) {
       return MINUTE;
@@ -349,7 +352,8 @@ final class ZeroReadings {
         .toList();
   }
 
-  /// A cuff has zeros between its single values, and a sensor that is not in use has no values.
+  /// Whether a sensor's zeros are worth reporting. A cuff has zeros between its isolated readings,
+  /// and an unused sensor has no values at all.
   private static boolean isMonitored(Sensor sensor) {
     return sensor.parameter == Column.Parameter.PULSE
         ? !Double.isNaN(sensor.value)

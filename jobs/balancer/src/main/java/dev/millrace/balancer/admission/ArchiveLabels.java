@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The names of a job's inputs in an archive. Pure.
+/// Computes the entry names of a job's inputs in an archive. Pure.
 ///
-/// A stored input is named from the folder that holds all the files and folders that were asked
-/// for, so `mr://lab/2026/ecg/` gives `ecg/…`. Any other keeps its label as a relative path. These
-/// names stay as they are when a job is run again with them.
+/// A stored input is named relative to the common parent of all requested files and folders, so
+/// `mr://lab/2026/ecg/` becomes `ecg/…`. Any other input keeps its label, as a relative path. The
+/// names don't change if they are used as labels when the job is run again.
 final class ArchiveLabels {
   private static final String SCHEME = "mr://";
 

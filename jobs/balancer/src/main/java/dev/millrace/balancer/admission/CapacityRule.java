@@ -8,8 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// Refuses a command that would wait for memory or cores for ever. Pure.
-
+/// Rejects a command that would wait forever for memory or cores. Pure.
 final class CapacityRule {
   private CapacityRule() {}
 

@@ -10,10 +10,11 @@ import dev.millrace.program.TaskContext;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/// The call of a program that only workers have. A job can be planned with it, but it runs nothing.
+/// Stands in for the call of a program that is installed only on workers. It can be used to plan a
+/// job, but can't run.
 public record DescribedCall(Split split, Combine combine, int mostInputs) implements Call {
-  /// Returns a call of this shape, or nothing for a program with further stages, because only its
-  /// code can plan those.
+  /// Returns a call with the given shape. Returns empty for a multi-stage program, because only the
+  /// program's own code can plan its stages.
   static Optional<Call> of(ProgramShape shape) {
     Optional<Combine> combine =
         switch (shape.answer()) {

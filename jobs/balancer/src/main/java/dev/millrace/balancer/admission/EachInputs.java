@@ -108,7 +108,7 @@ final class EachInputs {
 
   private void add(String label, ObjectRef input) {
     ObjectRef other = byLabel.put(label, input);
-    // A job that is repeated names a companion as often as it had it.
+    // A repeated job lists a companion once for each input that used it.
     if (other != null && (companions.isEmpty() || !other.equals(input))) {
       throw writtenTwice(EachNames.output(asked.program(), label));
     }
@@ -131,10 +131,10 @@ final class EachInputs {
         ErrorCode.NO_SUCH_KEY, () -> asked.found().noted(JobSources.input(catalog, name)));
   }
 
-  /// The groups by the paths of their outputs, in order.
+  /// Returns the input groups in order, keyed by their output paths.
   ///
   /// @param folders whether each output is a folder
-  /// @throws MillraceException INVALID_ARGUMENT, INVALID_KEY when an output can't have its name
+  /// @throws MillraceException INVALID_ARGUMENT or INVALID_KEY if an output's name isn't usable
   Map<String, InputGroup> byOutput(boolean folders) {
     Map<String, InputGroup> byOutput = new LinkedHashMap<>();
     for (InputGroup group : groups) {
@@ -172,7 +172,8 @@ final class EachInputs {
     return names.contains(ObjectRef.current(bucket, key));
   }
 
-  /// Whether the input of an earlier job would be among these, and is not.
+  /// Whether an earlier job's input falls within this request's folders or prefixes, but is no
+  /// longer among its inputs.
   boolean lacks(ObjectRef earlier, List<KeySelection> localFolders) {
     return localPath(earlier)
         .map(path ->
@@ -186,7 +187,8 @@ final class EachInputs {
     return prefixes.stream().anyMatch(prefix -> prefix.selects(bucket, key));
   }
 
-  /// The key of the copy of a local file is an id, and then the file's real path.
+  /// Returns the original path of an uploaded local file. The upload's key consists of an id
+  /// followed by the file's real path.
   private static Optional<String> localPath(ObjectRef input) {
     return Optional.of(input.key().value())
         .filter(key -> input.bucket().equals(BucketName.INPUTS) && key.contains("/"))

@@ -29,12 +29,13 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Compares the inputs of a request with `--each` with the outputs that are stored. It changes
-/// nothing. Thread-safe. See decision 51.
+/// Compares the inputs of an `--each` request with the stored outputs, to decide which inputs need
+/// computing. It changes nothing. Thread-safe. See decision 51.
 ///
-/// An input is left out when its output is up to date: one job with the same program and owner
-/// wrote it in this place, from the same versions; all its files are current and can be read; and
-/// no other job of the owner has left files for this input.
+/// An input is skipped if its output is up to date. That means that a single job with the same
+/// program and owner wrote the output to this location from the same versions, that all the
+/// output's files are current and readable, and that no other job of the owner has left files for
+/// this input.
 public final class EachPlanner {
   private final Catalog catalog;
   private final Supplier<LostChunks> knownLosses;
@@ -46,12 +47,12 @@ public final class EachPlanner {
     this.programs = programs;
   }
 
-  /// What to do for a request.
+  /// The work needed for a request.
   ///
-  /// @param asked the job for the inputs that have to be computed
-  /// @param reuse of that job
+  /// @param asked the job for the inputs that must be computed
+  /// @param reuse the reuse mode of that job
   /// @param pruned the files to delete first
-  /// @param notes for the person who asked
+  /// @param notes messages for the user
   public record Plan(
       Asked asked, JobRequest.Reuse reuse, List<ObjectRef> pruned, List<String> notes) {}
 
@@ -93,12 +94,12 @@ public final class EachPlanner {
     }
     wanted.keySet().removeAll(upToDate);
     replacementNote(asked, wanted, stored.sets()).ifPresent(notes::add);
-    // A recorded result would only add its files to those that are there.
+    // Reusing a recorded result would only add its files to the existing ones, not replace them.
     boolean replacesSets =
         stored.sets().stream()
             .anyMatch(set -> wanted.containsKey(set.path()) && (folders || set.isFolder()));
     earlierNote(stored.sets(), upToDate).ifPresent(notes::add);
-    // For a local folder, the command names the files that lie there.
+    // For a local folder, the command line reports the orphaned local files itself.
     if (!orphans.isEmpty() && !asked.bucket().equals(BucketName.INPUTS)) {
       notes.add(
           EachNames.orphanNote(orphans.stream().map(OutputSet::path).distinct().toList(), prune));
@@ -117,7 +118,8 @@ public final class EachPlanner {
     return asked.with(new InputParts(List.of(new InputParts.Exact(refs, labels))));
   }
 
-  /// A prefix without files is a mistyped name, unless the outputs of its last files are pruned.
+  /// Rejects a prefix that matches no files as a probable typo, unless the outputs of its last
+  /// files are being pruned.
   private static void requirePrefixes(Asked asked, List<OutputSet> pruned) {
     for (InputParts.Part part : asked.inputs().parts()) {
       if (part instanceof InputParts.Prefixed(PrefixInput prefix, _, List<ObjectRef> refs)
@@ -172,7 +174,8 @@ public final class EachPlanner {
                 .formatted(EachNames.listed(clashes)));
   }
 
-  /// Names the folders whose files came from another program or from another file.
+  /// Returns a note listing the output folders to be replaced whose files came from another program
+  /// or input file.
   private static Optional<String> replacementNote(
       Asked asked, Map<String, InputGroup> wanted, List<OutputSet> sets) {
     Set<String> replaced = new HashSet<>();
@@ -196,7 +199,7 @@ public final class EachPlanner {
     return one.bucket().equals(other.bucket()) && one.key().equals(other.key());
   }
 
-  /// What was said when one of the outputs that are up to date was computed.
+  /// Returns a note from one of the earlier jobs that computed the up-to-date outputs.
   private static Optional<String> earlierNote(List<OutputSet> sets, Set<String> upToDate) {
     return sets.stream()
         .filter(set -> upToDate.contains(set.path()))
@@ -233,7 +236,8 @@ public final class EachPlanner {
     return folder.whole(matching).map(OutputSet::path).collect(Collectors.toSet());
   }
 
-  /// Only a job that was accepted with a key for its answer may give answers to later jobs.
+  /// Whether an earlier job ran an equivalent program, and its outputs may be reused. Only jobs
+  /// that were accepted with a result key qualify.
   private boolean isLike(JobInfo job, Asked asked) {
     return job.provenance()
             .filter(from -> from.result().isPresent())

@@ -11,17 +11,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// What was found when a request's inputs were fixed to their current versions: a job that is run
-/// needs the same of them. Keeps at most [InputContents#KEPT_BYTES]. Several threads may read it
-/// once nothing is added any more.
+/// Caches the versions that were looked up while pinning a request's inputs, because running the
+/// job needs the same data. Holds at most [InputContents#KEPT_BYTES]. Several threads may read it
+/// once nothing more is being added.
 final class FoundInputs {
   private final Map<ObjectRef, Stored> kept = new HashMap<>();
   private final Set<String> links = new HashSet<>();
   private long keptBytes;
 
-  /// Keeps a version if there is room for it.
+  /// Caches a version if the size limit allows.
   ///
-  /// @return its exact name
+  /// @return a reference to this exact version
   ObjectRef add(StoredVersion version) {
     ObjectRef ref = noted(version);
     keptBytes += InputContents.weightBytes(version.stored());
@@ -31,7 +31,7 @@ final class FoundInputs {
     return ref;
   }
 
-  /// Notes whether a version is a symbolic link, and returns its exact name.
+  /// Records whether a version is a symbolic link, and returns a reference to this exact version.
   ObjectRef noted(StoredVersion version) {
     return noted(ObjectRef.of(version), version.stored().file());
   }
@@ -43,7 +43,7 @@ final class FoundInputs {
     return ref;
   }
 
-  /// A sentence that names the symbolic links.
+  /// Returns a warning that lists the symbolic links, if there are any.
   Optional<String> linkNote() {
     return links.isEmpty()
         ? Optional.empty()

@@ -8,13 +8,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What is stored of the inputs of one job: the first, and as many of the next as fit into
-/// [#KEPT_BYTES] with it. A hundred thousand small files, which are in the catalog with their
-/// bytes, would fill the heap; workers look up those beyond. Immutable.
+/// Holds the storage descriptions of a job's inputs: always the first, and as many of the following
+/// as fit into [#KEPT_BYTES]. Small files are stored inline in the catalog, so a hundred thousand
+/// of them would fill the heap. Workers look up the remaining inputs themselves. Immutable.
 public final class InputContents {
   static final long KEPT_BYTES = 8 * ByteUnits.MIB;
 
-  /// What content takes on the heap, about: its object, and each of its extents.
+  /// The approximate heap size of a content object. The next constant is the size of each of its
+  /// extents.
   private static final int OBJECT_BYTES = 512;
 
   private static final int EXTENT_BYTES = 128;
@@ -23,9 +24,10 @@ public final class InputContents {
   private final List<Long> sizes = new ArrayList<>();
   private long keptBytes;
 
-  /// Looks at every input once.
+  /// Consumes the inputs in a single pass.
   ///
-  /// @param inputs what is stored of each, in order; its failures are those of this
+  /// @param inputs the storage description of each input, in order. Exceptions from the stream are
+  ///   propagated
   public InputContents(Stream<Stored> inputs) {
     inputs.forEachOrdered(this::add);
   }
@@ -52,7 +54,7 @@ public final class InputContents {
     return List.copyOf(sizes);
   }
 
-  /// What is stored of an input, where it is kept here.
+  /// Returns an input's storage description, if it is cached here.
   public Optional<Stored> kept(int input) {
     return input < first.size() ? Optional.of(first.get(input)) : Optional.empty();
   }

@@ -7,8 +7,7 @@ import dev.millrace.wire.task.ResultKey;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A job's inputs as they were asked for: some by name, some by what their keys begin with.
-/// Immutable.
+/// A job's inputs as they were requested: some by name, and some by key prefix. Immutable.
 ///
 /// @param parts in order
 record InputParts(List<Part> parts) {
@@ -16,7 +15,7 @@ record InputParts(List<Part> parts) {
     parts = List.copyOf(parts);
   }
 
-  /// A run of inputs.
+  /// A sequence of consecutive inputs.
   sealed interface Part {}
 
   /// Inputs that were named one by one.
@@ -26,8 +25,8 @@ record InputParts(List<Part> parts) {
 
   /// All objects under a prefix.
   ///
-  /// @param digest of what is there
-  /// @param refs of what is there
+  /// @param digest the digest of the matching objects
+  /// @param refs the matching objects
   record Prefixed(PrefixInput prefix, Sha256 digest, List<ObjectRef> refs) implements Part {}
 
   /// The digest of all inputs.

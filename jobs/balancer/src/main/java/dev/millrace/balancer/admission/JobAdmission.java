@@ -38,21 +38,21 @@ import java.util.function.Function;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Checks what is asked for and makes a job of it. Thread-safe.
+/// Validates a job request and turns it into a job that can be run. Thread-safe.
 public final class JobAdmission {
   static final int MAX_INPUTS = 100_000;
 
-  /// Prefixes that stand for inputs.
+  /// The maximum number of input prefixes in a request.
   static final int PREFIXES = 1000;
 
-  /// UTF-8 bytes of one label, as the longest path on Linux.
+  /// The maximum length of a label in UTF-8 bytes, which equals the longest path on Linux.
   static final int LABEL_BYTES = (int) (4 * ByteUnits.KIB);
 
-  /// UTF-8 bytes of all labels and keys of a job: it is one entry of the catalog's log.
+  /// The maximum total size of a job's labels and keys in UTF-8 bytes. The job must fit into one
+  /// entry of the catalog's log.
   static final long TEXT_BYTES = 8 * ByteUnits.MIB;
 
-  /// Inputs that are looked up at the same time in a cluster, where each query waits for the
-  /// masters.
+  /// The number of concurrent input lookups in a cluster, where each query waits for the masters.
   private static final int LOOKUPS_AT_ONCE = 32;
 
   private final Catalog catalog;
@@ -67,10 +67,10 @@ public final class JobAdmission {
     this.prefixes = new Prefixes(catalog, MAX_INPUTS);
   }
 
-  /// A job that can be run.
+  /// A job that is ready to run.
   ///
-  /// @param digest of the program
-  /// @param contents of the inputs
+  /// @param digest the program's digest
+  /// @param contents the storage descriptions of the inputs
   /// @param imageArchitecture present if the environment is a container image
   public record Admitted(
       JobSpec spec,
@@ -84,19 +84,20 @@ public final class JobAdmission {
           job, spec.program(), digest, spec.options(), layout.inputs(), imageArchitecture);
     }
 
-    /// What the job has in common with jobs that can take over parts of its answer.
+    /// The digest shared by all jobs that can reuse parts of each other's results.
     public Sha256 kin() {
       boolean several = spec.inputs().size() > 1 && call.tellsOneInputFromSeveral();
       return ResultKey.owned(ResultKey.kin(spec.program(), digest, several), spec.owner());
     }
   }
 
-  /// What is asked for, once it is known to make sense.
+  /// A job request that has passed validation.
   ///
-  /// @param inputs exact versions, of which those that were named so may be gone
-  /// @param found what is stored of the others
-  /// @param digest of the program
-  /// @param notLimited the resources that a worker can't limit for it
+  /// @param inputs exact versions. Those that the request specified by version id may no longer
+  ///   exist
+  /// @param found the storage descriptions of the other inputs
+  /// @param digest the program's digest
+  /// @param notLimited the resources that a worker can't limit for this job
   public record Asked(
       Program program,
       Call call,
@@ -118,7 +119,7 @@ public final class JobAdmission {
       return call.archives() ? Optional.empty() : found.linkNote();
     }
 
-    /// The key of the answer.
+    /// The key under which the job's result is recorded for reuse.
     public Sha256 result() {
       return ResultKey.owned(ResultKey.result(program, digest, inputs.digest()), owner);
     }
@@ -155,7 +156,7 @@ public final class JobAdmission {
     InputParts inputs = parts(request, call, found);
     BucketName bucket = request.outputBucket().orElse(BucketName.RESULTS);
     if (request.outputBucket().isPresent()) {
-      // The outputs for a local folder wait among the copies of local files.
+      // The outputs for a local folder are held in the same bucket as uploaded local files.
       boolean copies = bucket.equals(BucketName.INPUTS) && program.settings().each();
       if (bucket.system() && !copies) {
         throw new MillraceException(
@@ -252,10 +253,10 @@ public final class JobAdmission {
     return admitted;
   }
 
-  /// A job that was accepted before. It can't go on when its program gives other answers now, since
-  /// they don't go together with those of its finished tasks.
+  /// Admits a job that was accepted earlier. The job can't be resumed if its program has changed,
+  /// because new results might not match those of its finished tasks.
   ///
-  /// @throws MillraceException UNAVAILABLE while the workers of its program are away
+  /// @throws MillraceException UNAVAILABLE while the workers that have its program are unreachable
   public Admitted readmit(Job job) {
     JobSpec spec = job.spec();
     OfferedPrograms.Prepared prepared =
@@ -296,7 +297,8 @@ public final class JobAdmission {
         spec.program().settings().environmentArchive().flatMap(this::imageArchitecture));
   }
 
-  /// An environment that is gone fails on the worker, like any other.
+  /// Returns the architecture if the environment is a container image. A deleted environment isn't
+  /// reported here: it fails on the worker, like any other environment.
   private Optional<String> imageArchitecture(ObjectRef environment) {
     return Failures.emptyOn(Failures.USER_ERRORS, () -> find(environment))
         .flatMap(version -> ImageInfo.in(version.stored().metadata()))
@@ -319,7 +321,7 @@ public final class JobAdmission {
     }
   }
 
-  /// Where the answer goes, without the `/` that a prefix may end with.
+  /// Returns the output key, without the trailing `/` of a folder prefix.
   private static Optional<ObjectKey> outputKey(JobRequest request, Call call) {
     if (!(call.combine() instanceof Combine.Files)) {
       return request.outputKey();
@@ -351,7 +353,7 @@ public final class JobAdmission {
           request.prefixes().size() + " are more than the " + PREFIXES + " a job may have",
           "split the inputs among several jobs");
     }
-    if (!request.program().settings().each()) { // there only the new ones count
+    if (!request.program().settings().each()) { // --each counts only new inputs
       checkMost(request.inputs().size(), request.program(), call);
     }
     if (request.labels().size() != request.inputs().size()) {

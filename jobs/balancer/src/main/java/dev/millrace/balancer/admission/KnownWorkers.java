@@ -26,9 +26,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 
-/// The live workers, as the admission of jobs sees them. A worker gets no command before its
-/// sandbox was tested. So from the first command on, each worker that joins is asked to test it.
-/// Thread-safe.
+/// Tracks the live workers for job admission. A worker receives no command until its sandbox has
+/// been tested, so once the first command has been submitted, each worker that joins is asked to
+/// run the test. Thread-safe.
 final class KnownWorkers implements Workers.Listener {
   private static final Program ANY_COMMAND =
       new Program.Executable("true", Program.Cut.LINES, Optional.empty(), false, List.of());
@@ -116,10 +116,10 @@ final class KnownWorkers implements Workers.Listener {
     return found;
   }
 
-  /// Starts a test at each worker that has not reported a usable sandbox.
+  /// Starts a sandbox test on each worker that hasn't reported a usable sandbox.
   ///
-  /// @return the tests in the order of [#all]. One fails with SANDBOX_INCOMPLETE, or because its
-  ///   node is away
+  /// @return the tests in the order of [#all]. A test can fail with SANDBOX_INCOMPLETE, or because
+  ///   its node is unreachable
   synchronized Map<NodeId, CompletableFuture<Tested>> testSandboxes() {
     commandsRun = true;
     Map<NodeId, CompletableFuture<Tested>> started = new LinkedHashMap<>();
@@ -143,7 +143,7 @@ final class KnownWorkers implements Workers.Listener {
   }
 
   /// Finds the strongest level, from `level` down, at which a worker accepts a command. A worker of
-  /// release 0.5 ignores the level, and so can only be found to be full.
+  /// release 0.5 ignores the level, so only the full level can be detected for it.
   private static Tested probe(Worker worker, SandboxLevel level) {
     JobOptions options = JobOptions.USUAL.withSandbox(Optional.of(new JobSandbox(level, true)));
     try {

@@ -33,12 +33,12 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The programs that jobs can name, by the offers of the live workers. Thread-safe. See decision
-/// 37.
+/// Determines which programs jobs can use, based on the offers of the live workers. Thread-safe.
+/// See decision 37.
 ///
-/// The balancer plans commands and its own instructions itself. It accepts those also when there is
-/// no worker, and the job waits for one. Any other instruction is described by a worker that has
-/// it.
+/// The balancer plans shell commands and its own instructions itself. It accepts these even if
+/// there is no worker, and the job then waits for one. For any other instruction, it asks a worker
+/// that has the instruction to describe it.
 public final class OfferedPrograms implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OfferedPrograms.class);
 
@@ -53,7 +53,8 @@ public final class OfferedPrograms implements AutoCloseable {
   /// @param notLimited the resources that one of its workers can't limit
   record Prepared(Call call, Sha256 digest, List<String> notLimited) {}
 
-  /// @param own in a cluster without plug-ins; its sandbox is not used there
+  /// @param own the balancer's own programs. In a cluster they include no plug-ins, and their
+  ///   sandbox isn't used
   public OfferedPrograms(Programs own, Workers workers, boolean inCluster) {
     this.inCluster = inCluster;
     this.own = own;
@@ -61,10 +62,10 @@ public final class OfferedPrograms implements AutoCloseable {
     this.watch = workers.watch(known);
   }
 
-  /// The program of a new job.
+  /// Prepares the program of a new job.
   ///
-  /// @throws MillraceException PRECONDITION_FAILED when versions differ, and what [Worker#describe]
-  ///   throws
+  /// @throws MillraceException PRECONDITION_FAILED if nodes have different versions of the program,
+  ///   and any error from [Worker#describe]
   Prepared prepare(Program program, JobOptions options) {
     if (program.startsProcesses()) {
       requireCapacity(program, options.limits());
@@ -83,10 +84,12 @@ public final class OfferedPrograms implements AutoCloseable {
     };
   }
 
-  /// The program of a job that goes on. It has another digest when only other versions are left.
+  /// Prepares the program of a resumed job. The returned digest differs from `digest` if only other
+  /// versions of the program remain.
   ///
-  /// @param digest with which the job began
-  /// @throws MillraceException UNAVAILABLE while no worker can describe it, since one may return
+  /// @param digest the program's digest when the job started
+  /// @throws MillraceException UNAVAILABLE while no worker can describe the program, since such a
+  ///   worker may come back
   Prepared resume(Program program, JobOptions options, Sha256 digest) {
     if (!inCluster) {
       return prepare(program, options);
@@ -241,7 +244,7 @@ public final class OfferedPrograms implements AutoCloseable {
         .toList();
   }
 
-  /// All instructions, by name. One is left out while none of its workers answers.
+  /// Lists all instructions by name, omitting any for which no worker responds.
   public List<InstructionInfo> infos() {
     List<InstructionInfo> infos = new ArrayList<>();
     for (String name : names()) {
@@ -274,7 +277,7 @@ public final class OfferedPrograms implements AutoCloseable {
     return versions.digests().getFirst();
   }
 
-  /// The versions of an instruction, of which there is at least one.
+  /// Returns the offered versions of an instruction, and fails if there are none.
   private ProgramVersions offered(String name) {
     if (versions(name).digests().isEmpty()) {
       workers.awaitKnown();
@@ -290,7 +293,7 @@ public final class OfferedPrograms implements AutoCloseable {
     return versions;
   }
 
-  /// Asks the workers that have this version one after the other, until one answers.
+  /// Asks each worker that has this version of the instruction in turn, until one responds.
   private <T> T ask(String name, String digest, Function<Worker, T> question) {
     for (Known one : known.all()) {
       if (digest.equals(one.offer().equipment().programs().get(name))) {

@@ -17,22 +17,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// What is under prefixes. Thread-safe.
+/// Expands input prefixes into the objects that they match. Thread-safe.
 final class Prefixes {
   private final Catalog catalog;
   private final int mostInputs;
 
-  /// @param mostInputs that may be under a prefix
+  /// @param mostInputs the maximum number of objects that one prefix may match
   Prefixes(Catalog catalog, int mostInputs) {
     this.catalog = catalog;
     this.mostInputs = mostInputs;
   }
 
-  /// What is under a prefix now, each by name.
+  /// Lists the current versions of the objects under a prefix.
   ///
-  /// @param folders whether the markers of folders are inputs
-  /// @throws MillraceException NO_SUCH_BUCKET; NO_SUCH_KEY when there is nothing; INVALID_ARGUMENT
-  ///   when there is too much
+  /// @param folders whether folder markers count as inputs
+  /// @throws MillraceException NO_SUCH_BUCKET; NO_SUCH_KEY if nothing matches; INVALID_ARGUMENT if
+  ///   too many objects match
   Prefixed list(PrefixInput prefix, boolean folders, boolean mayBeEmpty, FoundInputs found) {
     List<ObjectRef> refs = refs(prefix, folders, found);
     if (refs.isEmpty() && !mayBeEmpty) {
@@ -69,7 +69,7 @@ final class Prefixes {
     return refs;
   }
 
-  /// The failure for a prefix under which there is nothing.
+  /// Returns the error for a prefix that matches nothing.
   static MillraceException nothing(PrefixInput prefix) {
     return prefix.only().isPresent()
         ? Missing.selected(name(prefix), prefix.bucket())

@@ -11,25 +11,26 @@ import dev.millrace.model.Step;
 import dev.millrace.model.WithFiles;
 import java.util.List;
 
-/// How much text a program may consist of. It is a part of the job's record, and as long as the job
-/// is under way it is in memory, with what is made of it.
+/// Limits the size of a program's text. The text is part of the job's record, and stays in memory,
+/// along with everything derived from it, while the job runs.
 public final class ProgramText {
-  /// The most bytes of all arguments of an instruction, or of the commands and names of an
-  /// executable. It is half of what Linux takes on a command line.
+  /// The size limit for all arguments of an instruction, or for the commands and names of an
+  /// executable. It is half of what Linux accepts on a command line.
   static final long MAX_BYTES = ByteUnits.MIB;
 
-  /// The most bytes of the text with which the first or the last line of a record begins.
+  /// The size limit for the prefix that identifies the first or last line of a record.
   static final int RECORD_END_BYTES = (int) (4 * ByteUnits.KIB);
 
-  /// The most bytes that the names and versions of many `--with` files may take in addition.
+  /// The additional size allowed for the names and versions of a long list of `--with` files.
   private static final long MAX_FILE_LIST_BYTES = 6 * ByteUnits.MIB;
 
-  /// What one argument takes besides its bytes.
+  /// The overhead counted for each argument, in addition to its bytes.
   private static final int EACH_BYTES = 16;
 
   private ProgramText() {}
 
-  /// @throws MillraceException INVALID_ARGUMENT that names the program and the limit
+  /// @throws MillraceException INVALID_ARGUMENT if the text is too long. The message includes the
+  ///   program and the limit
   static void check(Program program) {
     long bytes =
         WithFiles.areMany(program)

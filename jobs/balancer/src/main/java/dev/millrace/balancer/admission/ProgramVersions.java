@@ -35,14 +35,16 @@ public final class ProgramVersions {
     return List.copyOf(byDigest.keySet());
   }
 
-  /// The refusal of a job whose answer would depend on the choice of a version.
+  /// Returns the error for workers that have different versions, which would make the job's result
+  /// depend on where it runs.
   MillraceException differ() {
     return refusal(
         "its workers have different versions",
         "install the same version on all of them, and restart them");
   }
 
-  /// The refusal of a job that the balancer can't plan for the workers' version.
+  /// Returns the error for a job that the balancer can't plan because the workers have a different
+  /// version.
   MillraceException notOfBalancer() {
     return refusal(
         "the balancer and the workers have different versions",

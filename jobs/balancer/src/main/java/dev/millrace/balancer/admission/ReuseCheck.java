@@ -16,16 +16,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Decides whether what an earlier job computed may stand in for a new run of the same program over
-/// the same inputs. It may not if the job ran in a different kind of sandbox, or if its output may
-/// have been cut short. Thread-safe. See decision 213.
+/// Decides whether an earlier job's result may be reused for a new run of the same program over the
+/// same inputs. It may not if the job ran in a different kind of sandbox, or if its output may have
+/// been cut short. Thread-safe. See decision 213.
 public record ReuseCheck(Catalog catalog) {
-  /// The note that marks a published job whose runs had processes stopped. It is stored with the
-  /// job and compared later, so its text must never change.
+  /// The note that marks a published job in which background processes were stopped. It is stored
+  /// with the job and compared later, so its text must never change.
   private static final String NOT_REUSABLE =
       "this result will not be reused, because a background process was stopped";
 
-  /// The note to publish with a job, if these tasks of it make its result unfit for reuse.
+  /// Returns the note to publish with a job if any of the given tasks makes its result unfit for
+  /// reuse.
   public static Optional<String> markOf(Stream<TaskResult> tasks) {
     return tasks
         .flatMap(task -> task.counters().keySet().stream())

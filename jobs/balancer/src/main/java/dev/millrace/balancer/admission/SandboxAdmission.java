@@ -53,7 +53,7 @@ public final class SandboxAdmission {
     Predicate<SandboxLevel> preferred =
         level -> (program.isQuery() || level.hasNamespaces()) && allowed.test(level);
     SortedSet<SandboxLevel> offered = programs.sandboxLevels(preferred);
-    // Without workers the job waits, for one at any level that it would prefer.
+    // If there are no workers, the job waits for one at any of its preferred levels.
     List<SandboxLevel> levels =
         offered.isEmpty() ? List.of(SandboxLevel.values()) : List.copyOf(offered);
     var chosen =

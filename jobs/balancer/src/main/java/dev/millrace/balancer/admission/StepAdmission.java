@@ -84,13 +84,14 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
         request.owner());
   }
 
-  /// The key only describes the job's output. A bind of a whole bucket has none to offer.
+  /// Returns the job's output key, which is only informational. A bind of a whole bucket has no
+  /// key, so the job id is used.
   private static ObjectKey outputKey(JobId id, Step.Bind bind) {
     return new ObjectKey(bind.key().length() > 1 ? bind.key() : id.toString());
   }
 
   private static void check(JobRequest request, Step step) {
-    // Every stored step has a policy, so this also catches the ways of repeating a job.
+    // Every stored step has an overwrite policy, so this also rejects attempts to repeat a job.
     if (request.options().overwrite().isPresent()) {
       throw MillraceException.invalid(
           "step: it changes its folders in place, so it can't be repeated or given an overwrite policy: resume its workflow instead");

@@ -11,7 +11,7 @@ import dev.millrace.program.Combine;
 import dev.millrace.program.Instructions;
 import java.util.stream.Stream;
 
-/// Refuses the jobs that volunteers may not, or can't, take part in.
+/// Rejects jobs in which volunteers aren't allowed or aren't able to take part.
 public final class VolunteerRule {
   private VolunteerRule() {}
 

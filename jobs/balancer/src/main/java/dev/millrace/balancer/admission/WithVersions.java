@@ -17,8 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Fixes the environment and the files of `--with` to exact versions, before a job gets its
-/// identity.
+/// Pins a job's environment and `--with` files to exact versions, before the job's identity is
+/// computed.
 final class WithVersions {
   private WithVersions() {}
 
@@ -29,7 +29,8 @@ final class WithVersions {
     return fixFiles(named.with(settings.withEnvironmentArchive(archive)), catalog, found);
   }
 
-  /// A version that is named is looked up too: a worker finds its copy by the id alone, and rights
+  /// Resolves an environment archive to an exact version. The lookup is needed even if a version
+  /// was specified, because a worker finds its cached copy by version id alone, while permissions
   /// were checked for the key.
   private static ObjectRef exact(ObjectRef archive, Catalog catalog) {
     return ObjectRef.of(JobSources.environment(catalog, archive));
@@ -55,7 +56,8 @@ final class WithVersions {
     return program.with(program.settings().withFiles(fixed));
   }
 
-  /// Stops listing when there are too many.
+  /// Lists the current versions that a `--with` option matches, stopping early if there are too
+  /// many.
   private static List<ObjectRef> current(WithFiles named, Catalog catalog, FoundInputs found) {
     if (!named.isFolder()) {
       ObjectRef ref = ObjectRef.current(named.bucket(), new ObjectKey(named.path()));
@@ -67,7 +69,7 @@ final class WithVersions {
         next.isPresent() && versions.size() <= WithFiles.MOST_FILES; ) {
       ListPage page = catalog.query(new CatalogQuery.ListObjects(next.get()));
       page.entries().stream()
-          .filter(file -> !file.key().value().endsWith("/")) // some tools mark folders so
+          .filter(file -> !file.key().value().endsWith("/")) // folder markers
           .map(file -> found.noted(file.in(named.bucket()), file.file()))
           .forEach(versions::add);
       next = page.next().map(first::from);

@@ -28,7 +28,7 @@ record CallOutputs(Catalog catalog, JobId job, JobSpec spec) {
   /// The file with the calls' return values. The Python package uses the same name.
   private static final String REPORT = ".millrace-report";
 
-  /// Stores the report as `.results/JOB`, and returns the other files. It can be repeated.
+  /// Stores the report as `.results/JOB`, and returns the other files. Idempotent.
   List<PublishedFile> storeReport(List<PublishedFile> files) {
     List<PublishedFile> others = new ArrayList<>();
     for (PublishedFile file : files) {

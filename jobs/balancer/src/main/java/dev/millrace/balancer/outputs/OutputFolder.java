@@ -36,25 +36,26 @@ import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// The folder of a job with `--each`, as far as such jobs of the same owner have written it.
+/// Reads the output folder of an `--each` job, to find the outputs that the same owner's earlier
+/// `--each` jobs wrote there.
 ///
-/// Every version knows the job that wrote it, and the job knows its inputs. So one listing, and one
-/// look-up for each earlier job, give the outputs of each input. Thread-safe.
+/// Every version records the job that wrote it, and every job records its inputs. One listing and
+/// one lookup per earlier job are therefore enough to find the outputs of each input. Thread-safe.
 ///
-/// @param key without the `/` after it
+/// @param key the folder's key, without the trailing `/`
 public record OutputFolder(
     Catalog catalog, BucketName bucket, ObjectKey key, Optional<JobOwner> owner) {
-  /// Look-ups at the same time, because in a cluster each waits for the masters.
+  /// The number of concurrent lookups. In a cluster, each lookup waits for the masters.
   public static final int LOOKUPS_AT_ONCE = 32;
 
-  /// This many outputs are listed one by one, because the folder may be far larger.
+  /// Up to this many outputs are listed individually, because the whole folder may be far larger.
   private static final int FEW_OUTPUTS = 64;
 
-  /// What a listing found.
+  /// The result of listing the folder.
   ///
-  /// @param sets several have the same path when several jobs have left files there
-  /// @param foreignFiles the paths of the other files in the folders of the named outputs
-  /// @param markedFolders the named outputs that are stored as folders, or have such folders
+  /// @param sets the output sets. Several have the same path if several jobs have left files there
+  /// @param foreignFiles the paths of the other files in the folders of the requested outputs
+  /// @param markedFolders the requested outputs that are stored as folders, or contain such folders
   public record Contents(
       List<OutputSet> sets, List<String> foreignFiles, Set<String> markedFolders) {}
 
@@ -84,9 +85,9 @@ public record OutputFolder(
 
   /// Lists the folder.
   ///
-  /// @param outputs the paths of the outputs that are of interest
-  /// @param others whether the sets with other paths are wanted too
-  /// @param skipped keys that are passed over
+  /// @param outputs the paths of the requested outputs
+  /// @param others whether to include output sets with other paths
+  /// @param skipped selects the keys to ignore
   public Contents read(Set<String> outputs, boolean others, Predicate<ObjectKey> skipped) {
     Map<Id128, Writer> writers = new HashMap<>();
     List<String> foreignFiles = new ArrayList<>();
@@ -124,14 +125,14 @@ public record OutputFolder(
         markedFolders);
   }
 
-  /// The parts of the folder to list. None begins with another.
+  /// Returns the prefixes to list within the folder. None is a prefix of another.
   private static Stream<String> prefixes(Set<String> outputs, boolean others) {
     return others || outputs.size() > FEW_OUTPUTS
         ? Stream.of("")
         : outputs.stream().filter(path -> outputs.stream().filter(path::startsWith).count() == 1);
   }
 
-  /// The sets that lack none of the files that were written for their input.
+  /// Returns the sets that still contain every file that was written for their input.
   public Stream<OutputSet> whole(List<OutputSet> sets) {
     Predicate<OutputSet> evident = set -> set.jobIsWhole() || !set.isFolder();
     return Stream.concat(
@@ -165,7 +166,7 @@ public record OutputFolder(
   private void findWriters(List<Listed> files, Map<Id128, Writer> known) {
     Map<Id128, ObjectRef> samples = new HashMap<>();
     files.stream()
-        .filter(file -> file.file().equals(FileAttributes.NONE)) // Jobs give their files none.
+        .filter(file -> file.file().equals(FileAttributes.NONE)) // Job outputs have none.
         .forEach(file -> samples.put(JobVersions.family(file.version()), file.in(bucket)));
     samples.keySet().removeIf(known::containsKey);
     samples.values().stream()
@@ -185,7 +186,8 @@ public record OutputFolder(
         });
   }
 
-  /// The job may have named another folder: a version keeps its writer when it is moved.
+  /// Whether a job is an `--each` job of the same owner. Its output folder isn't compared, because
+  /// a version keeps its writer when it is moved.
   private boolean isOwn(JobSpec spec) {
     return spec.program().settings().each()
         && spec.owner().map(JobOwner::id).equals(owner.map(JobOwner::id));

@@ -43,26 +43,26 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Stores the files that jobs write. With `--each`, the new files of an input take the place of all
-/// its earlier ones, in one command. Thread-safe.
+/// Publishes the files that jobs write. With `--each`, an input's new files replace all its earlier
+/// files in one catalog command. Thread-safe.
 ///
-/// Until an upgrade from release 0.2 is finished, the catalog takes no removals. Earlier files then
-/// stay, and their input does not count as up to date.
+/// Until an upgrade from release 0.2 is finished, the catalog doesn't accept removals. Earlier
+/// files then remain, and their input doesn't count as up to date.
 public final class OutputPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(OutputPublisher.class);
 
-  /// Commands that are on their way at the same time, so that they share entries of the log.
+  /// The number of commands sent concurrently, so that they can share Raft log entries.
   private static final int COMMITS = 32;
 
   private static final int LOCKS = 64;
 
-  /// What becomes of the output of one input.
+  /// The files to add and to remove for the output of one input.
   private record Change(String path, List<PublishedFile> files, List<ObjectRef> outdated) {}
 
   private final Catalog catalog;
   private final IdSource ids;
 
-  /// Jobs with one folder take turns, so that each sees the files of the one before.
+  /// Serializes jobs that have the same output folder, so that each sees the previous job's files.
   private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
 
   public OutputPublisher(Catalog catalog, IdSource ids) {
@@ -91,7 +91,7 @@ public final class OutputPublisher {
     }
   }
 
-  /// Commits what a step did, and ends its job.
+  /// Commits a step's changes, and ends its job.
   public Job publishStep(JobId job, TaskResult result, JobHistory history, List<String> notes) {
     return catalog.execute(
         new PublishStep(
@@ -124,10 +124,10 @@ public final class OutputPublisher {
         removals);
   }
 
-  /// Stores the outputs of the inputs that succeeded, although their job fails. A file that is
-  /// stored twice, also by a retry of the job, is one version.
+  /// Stores the outputs of the inputs that succeeded in a job that is failing. Storing a file
+  /// twice, even from a retry of the job, creates only one version.
   ///
-  /// @param labels of these inputs
+  /// @param labels the labels of the inputs that succeeded
   /// @return a description of the first conflict with the job's overwrite policy, if there was one
   public Optional<String> storeFinished(
       JobId job, JobSpec spec, Set<String> labels, List<PublishedFile> files) {
@@ -178,7 +178,8 @@ public final class OutputPublisher {
     return changes.values();
   }
 
-  /// The marked files of each finished input, by the path of its output.
+  /// Returns the files of each finished input, tagged with an `OutputMark` and keyed by output
+  /// path.
   private static Map<String, Change> additions(
       JobSpec spec, Predicate<String> finished, List<PublishedFile> files) {
     Map<String, InputGroup> groups = InputGroup.byOutput(spec);
@@ -271,7 +272,8 @@ public final class OutputPublisher {
     }
   }
 
-  /// Deletes the files that are too many for one command, and returns the removals of the others.
+  /// Immediately deletes the files that don't fit into one command, and returns removals for the
+  /// rest.
   private List<OutputRemoval> removeExcess(BucketName bucket, List<ObjectRef> files) {
     int fitting = Math.min(files.size(), OutputRemoval.PER_COMMAND);
     remove(bucket, files.subList(fitting, files.size()));
@@ -285,7 +287,8 @@ public final class OutputPublisher {
         .toList();
   }
 
-  /// Throws a failure again, unless the format or the leading master is too old for the command.
+  /// Rethrows a failure unless it means that the store format or the leader is too old for the
+  /// command.
   private static void requireUpgrading(MillraceException failure) {
     if (failure.code() != ErrorCode.UNSUPPORTED && failure.code() != ErrorCode.HOME_VERSION) {
       throw failure;

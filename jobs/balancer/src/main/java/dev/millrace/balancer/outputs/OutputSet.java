@@ -5,12 +5,12 @@ import dev.millrace.model.JobInfo;
 import dev.millrace.model.ObjectRef;
 import java.util.List;
 
-/// The files that one job wrote for one input, as far as they are still the current versions.
+/// The files that one job wrote for one input and that are still the current versions.
 ///
-/// @param path of the output below the job's folder: its one file, or the folder of its files
-/// @param writer without its inputs
+/// @param path the output's path within the job's folder: either a single file or a folder of files
+/// @param writer the job that wrote the files, without its inputs
 /// @param files at least one
-/// @param jobIsWhole whether all files of the writer were found, also those for other inputs
+/// @param jobIsWhole whether all of the writer's files were found, including those for other inputs
 public record OutputSet(
     String path,
     InputGroup source,

@@ -1,4 +1,8 @@
-/// The stored outputs of jobs with `--each`: which there are, and how they are replaced.
+/// Publishes the files that jobs write, and finds the existing outputs of `--each` jobs.
+///
+/// Start with `OutputPublisher`. When an `--each` job finishes, the publisher uses `OutputFolder`
+/// to find each input's earlier files (an `OutputSet`), and replaces them with the new files.
+/// Admission uses the same class to decide which outputs are up to date.
 @NullMarked
 package dev.millrace.balancer.outputs;
 

@@ -5,16 +5,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// How long the rest of a job takes: the remaining bytes, divided by the median speed of a slot and
-/// by the slots that can work on them; with the quartiles of that speed as the range. Each piece
-/// counts by its bytes, because small ones say more about starting than about speed.
+/// Estimates a job's remaining time: the remaining bytes, divided by the median speed of a slot and
+/// by the number of usable slots. The quartiles of that speed give the range. Pieces are weighted
+/// by size, because small pieces reflect startup time more than speed.
 public final class Estimate {
-  /// Pieces whose speed must be known before anything is said.
+  /// The number of pieces whose speed must be known before an estimate is given.
   private static final int SAMPLES = 3;
 
   private Estimate() {}
 
-  /// What a piece has read, and how long it took.
+  /// How many bytes a piece has read, and how long that took.
   public record Pace(long bytes, long nanos) {
     /// The time for this many bytes at this pace.
     public long nanosFor(long otherBytes) {
@@ -26,13 +26,15 @@ public final class Estimate {
     }
   }
 
-  /// The time that is left.
+  /// Estimates the remaining time.
   ///
-  /// @param remainingBytes not read yet
-  /// @param paces of single pieces, finished or running for a second and more
-  /// @param pieces of the whole job; when it has fewer than three, as many samples are enough
-  /// @param usableSlots that can work on the rest at the same time
-  /// @return absent while too little is known
+  /// @param remainingBytes the bytes not yet read
+  /// @param paces the speeds of pieces that have finished or have been running for at least a
+  ///   second
+  /// @param pieces the number of pieces in the job. If there are fewer than three, that many
+  ///   samples are enough
+  /// @param usableSlots the number of slots that can work on the remaining input at once
+  /// @return empty while there is too little data
   public static Optional<Remaining> remaining(
       long remainingBytes, List<Pace> paces, int pieces, int usableSlots) {
     if (remainingBytes == 0) {
@@ -54,7 +56,7 @@ public final class Estimate {
             millis(remainingBytes, slow, usableSlots)));
   }
 
-  /// The speed below which this part of all bytes was read.
+  /// Returns the speed at or below which the given fraction of all bytes was read.
   private static double quantile(List<Pace> sorted, double part) {
     long left = (long) (part * sorted.stream().mapToLong(Pace::bytes).sum());
     for (Pace pace : sorted) {

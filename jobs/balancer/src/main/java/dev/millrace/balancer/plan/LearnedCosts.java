@@ -4,33 +4,35 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.LruMap;
 import java.util.Optional;
 
-/// What each program costs, learned from its finished pieces: the time that it takes to start, and
-/// the time for a byte, on one slot. Not thread-safe. Remembers the 1,000 programs used last.
+/// Learns each program's cost on one slot from its finished pieces: a startup time and a time per
+/// byte. Remembers the 1,000 most recently used programs. Not thread-safe.
 ///
-/// It is a least-squares line through the sizes and times of pieces. With each new piece the
-/// earlier ones count a tenth less. Where the sizes are too much alike for a line, all time counts
-/// as time for bytes.
+/// The model is a least-squares line through the sizes and durations of pieces. Each new piece
+/// reduces the weight of the earlier ones by a tenth. If the sizes are too similar to fit a line,
+/// all time is attributed to bytes.
 public final class LearnedCosts {
   private static final double FADE = 0.9;
   private static final int MAX_PROGRAMS = 1000;
-  private static final long MIN_SAMPLE_BYTES = 64 * ByteUnits.KIB; // less says nothing
+  private static final long MIN_SAMPLE_BYTES = 64 * ByteUnits.KIB; // smaller is just noise
   private static final double PIECE_NANOS = 2e9;
   private static final double FIRST_NANOS = 2e7;
   private static final double SHORT_NANOS = 1e7;
 
-  /// A piece takes at least this many times as long as its start, so that starts cost a tenth.
+  /// A piece takes at least this many times its startup time, so that startup costs at most a
+  /// tenth.
   private static final double STARTS = 10;
 
-  /// How much sizes must differ (their standard deviation by their mean) to distinguish starts from
-  /// bytes.
+  /// How much the sizes must vary (standard deviation divided by mean) before startup time can be
+  /// separated from time per byte.
   private static final double MIN_SPREAD = 0.25;
 
-  /// The part of the mean time for a byte that bytes take at least, whatever the line says.
+  /// The lower bound for the fitted time per byte, as a fraction of the mean time per byte.
   private static final double MIN_SLOPE = 0.05;
 
   private final LruMap<String, Samples> byProgram = new LruMap<>(MAX_PROGRAMS);
 
-  /// Sums over pieces: how many, their bytes and nanoseconds, and the products of these.
+  /// The decaying sums for the least-squares fit: piece count, bytes, nanoseconds, bytes squared,
+  /// and bytes times nanoseconds.
   private record Samples(double count, double bytes, double nanos, double square, double product) {
     private static final Samples NONE = new Samples(0, 0, 0, 0, 0);
 
@@ -61,7 +63,7 @@ public final class LearnedCosts {
 
   /// Learns from a finished piece.
   ///
-  /// @param program names it with its arguments and its owner
+  /// @param program identifies the program, including its arguments and owner
   public void learn(String program, long bytes, long elapsedNanos) {
     if (bytes >= MIN_SAMPLE_BYTES) {
       Samples before = byProgram.get(program).orElse(Samples.NONE);
@@ -69,9 +71,10 @@ public final class LearnedCosts {
     }
   }
 
-  /// Sizes for pieces of about two seconds. The first takes 20 ms, so that something of the answer
-  /// is there at once. The others take at least 10 ms and ten times their start, so that the cost
-  /// of a piece itself doesn't matter. For a program that was not seen, a probe.
+  /// Returns sizes for pieces that take about two seconds. The first piece takes 20 ms, so that
+  /// some output appears immediately. The others take at least 10 ms and ten times their startup
+  /// time, so that the overhead per piece is negligible. For an unknown program, returns probe
+  /// sizes that measure its cost.
   public PieceSizes sizes(String program) {
     Optional<Samples> samples = byProgram.get(program);
     if (samples.isEmpty()) {
@@ -87,7 +90,7 @@ public final class LearnedCosts {
         false);
   }
 
-  /// The pace of a large piece; absent for a program that was not seen.
+  /// Returns the expected speed of a large piece, or empty for an unknown program.
   public Optional<Estimate.Pace> pace(String program) {
     return byProgram
         .get(program)

@@ -23,10 +23,10 @@ import java.util.stream.IntStream;
 /// For example, with two slots 1 GiB is cut into pieces of 128, 64, 64 … 8 MiB, if such pieces are
 /// efficient. Small pieces come before them when [PieceSizes] asks for them.
 ///
-/// Large pieces end with a run (64 MiB on the same nodes), smaller ones with a chunk or a frame,
-/// counted from the start of the input. Up to 1,000 small inputs are packed into one piece. If an
-/// input ends near the wanted end of a piece, the piece ends there. Input without any bytes is one
-/// piece.
+/// Large pieces end on a run boundary (a run is 64 MiB stored on the same nodes), and smaller ones
+/// on a chunk or frame boundary, counted from the start of the input. Up to 1,000 small inputs are
+/// packed into one piece. If an input ends near the planned end of a piece, the piece ends there. A
+/// completely empty input becomes one piece.
 public final class PieceCutter {
   /// The largest piece, except for an input that can't be cut.
   public static final long MAX_BYTES = 256 * ByteUnits.MIB;
@@ -34,17 +34,17 @@ public final class PieceCutter {
   /// The smallest piece when an instruction does not ask for more.
   public static final long MIN_BYTES = ByteUnits.MIB;
 
-  /// Inputs that are packed into one piece, empty ones not counted. Bounds a piece's state.
+  /// The maximum number of non-empty inputs in one piece. This bounds the size of a piece's state.
   public static final int PACKED_INPUTS = 1000;
 
-  /// A begun piece is ignored when its task is more than this many after the last finished one.
-  /// Workers report such pieces, and each task number before one costs memory.
+  /// A started piece is ignored if its task number is more than this far beyond the last finished
+  /// task. Workers report these pieces, and every skipped task number costs memory.
   static final int MAX_TASKS_AHEAD = 1 << 16;
 
   private static final int PIECES_PER_SLOT = 4;
 
-  /// How much larger the second and further pieces of a probe are than the first: pieces of one
-  /// size don't tell what a start costs.
+  /// How much larger the later pieces of a probe are than the first. Startup cost can't be measured
+  /// from pieces of a single size.
   private static final int PROBE_FACTOR = 4;
 
   private final InputLayout layout;
@@ -58,10 +58,10 @@ public final class PieceCutter {
   private final int packedInputs;
 
   /// @param slots how many tasks can run at once
-  /// @param sizes raised to what the split needs at least
+  /// @param sizes the preferred piece sizes, which are raised to the split's minimum
   /// @param withinRuns whether a piece that begins in a run must end in it, so that one node holds
   ///   all of it. This is ignored when only larger pieces are efficient.
-  /// @param packedInputs the most inputs with bytes in one piece
+  /// @param packedInputs the maximum number of non-empty inputs in one piece
   public PieceCutter(
       InputLayout layout,
       Split split,
@@ -100,10 +100,10 @@ public final class PieceCutter {
     return rest(List.of());
   }
 
-  /// The pieces that are left when those of `done` are finished: together they are the whole input,
-  /// and tasks are numbered in the order of bytes. A gap between two finished pieces is cut into as
-  /// many pieces as there are free numbers, since its neighbours keep theirs; after the last
-  /// finished piece it is cut freely.
+  /// Returns the pieces that remain after those in `done`. Together they cover the whole input,
+  /// with tasks numbered in byte order. Finished pieces keep their numbers, so a gap between two of
+  /// them is cut into exactly as many pieces as there are unused numbers. The input after the last
+  /// finished piece is cut freely.
   public List<Piece> rest(List<Piece> done) {
     List<Piece> sorted = new ArrayList<>(done);
     sorted.sort(Comparator.comparingInt(Piece::task));
@@ -131,9 +131,10 @@ public final class PieceCutter {
     return pieces;
   }
 
-  /// Cuts what is not `done`, and keeps as many of the `begun` pieces as possible.
+  /// Cuts the input that isn't covered by `done`, keeping as many of the `begun` pieces as
+  /// possible.
   ///
-  /// @param begun from any earlier cuts; of two that don't fit together, the first is taken
+  /// @param begun started pieces from any earlier cuts. If two conflict, the first is kept
   public List<Piece> rest(List<Piece> done, List<Piece> begun) {
     NavigableMap<Integer, Piece> fixed = new TreeMap<>();
     done.forEach(piece -> fixed.put(piece.task(), piece));
@@ -178,7 +179,8 @@ public final class PieceCutter {
             : to - from);
   }
 
-  /// The pieces from `offset` on, numbered from `task`: to cut again what was not begun.
+  /// Returns the pieces from `offset` on, numbered from `task`. Used to recut input that hasn't
+  /// been started.
   public List<Piece> tail(long offset, int task) {
     List<Piece> pieces = new ArrayList<>();
     cutFreely(pieces, offset, task);
@@ -208,7 +210,8 @@ public final class PieceCutter {
     }
   }
 
-  /// Moves the end of a piece to the end of its run, if it would pass that or leave only a little.
+  /// Moves the end of a piece to the end of its run, if the piece would cross that boundary or stop
+  /// just short of it.
   private long withinRun(long at, long end) {
     int input = layout.inputAt(at);
     if (!withinRuns || layout.sizeBytes(input) < Limits.RUN_BYTES) {
@@ -239,8 +242,8 @@ public final class PieceCutter {
     }
   }
 
-  /// The first edge between inputs after `wanted` that leaves `remaining` inputs with bytes before
-  /// `to`.
+  /// Returns the first input boundary after `wanted` that leaves `remaining` non-empty inputs
+  /// before `to`.
   private long inputEdge(long at, long wanted, long to, int remaining) {
     long latest = to;
     int left = remaining;
@@ -269,10 +272,10 @@ public final class PieceCutter {
     return end;
   }
 
-  /// The edge of an input that is near enough to the wanted end of a piece; 0 when there is none. A
-  /// later job with the same input can then take its pieces over.
+  /// Returns an input boundary near the planned end of a piece, or 0 if there is none. Ending there
+  /// lets a later job with the same input reuse its pieces.
   ///
-  /// @param input in which a piece of the wanted size would end
+  /// @param input the input in which a piece of the wanted size would end
   private long edgeNear(long at, long wanted, int input) {
     long before = layout.start(input);
     if (before - at >= Math.max(1, wanted / 2)) {
@@ -285,8 +288,8 @@ public final class PieceCutter {
     return 0;
   }
 
-  /// The end of the whole, or of the last input before it that fills a piece, so that a tiny input
-  /// at the end doesn't share a piece with a large one.
+  /// Returns the end of all input, or the start of the last input if the preceding bytes already
+  /// fill a piece. This keeps a tiny final input from sharing a piece with a large one.
   private long lastEdge(long at, long wanted) {
     long before = layout.start(layout.inputAt(layout.totalBytes() - 1));
     return before - at >= Math.max(1, wanted / 2) ? before : layout.totalBytes();
@@ -308,7 +311,7 @@ public final class PieceCutter {
     long total = layout.totalBytes();
     long packed = packedEnd(at);
     if (packed == total && total - at <= mostBytes && total - at - wanted < leastBytes / 2) {
-      return lastEdge(at, wanted); // rather one piece than a tiny one after it
+      return lastEdge(at, wanted); // avoids a tiny final piece
     }
     long end = Math.min(total, at + wanted);
     if (packed <= end) {

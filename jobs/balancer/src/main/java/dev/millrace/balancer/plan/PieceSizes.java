@@ -2,14 +2,15 @@ package dev.millrace.balancer.plan;
 
 import dev.millrace.base.Check;
 
-/// How large the pieces of a job should be.
+/// The preferred sizes for a job's pieces.
 ///
-/// @param shortBytes what is not worth a second piece, unless there is another slot for it
-/// @param leastBytes of a piece, as far as there are still some pieces for each slot
-/// @param mostBytes of any piece
-/// @param firstBytes of the first piece, so that there is something to see at once
-/// @param probe whether there are as many small pieces at first as slots, of two sizes, to learn
-///   what a start and a byte cost
+/// @param shortBytes the size below which input isn't worth splitting, unless another slot is
+///   available
+/// @param leastBytes the minimum piece size, as long as each slot still gets several pieces
+/// @param mostBytes the maximum piece size
+/// @param firstBytes the size of the first piece, chosen so that output appears immediately
+/// @param probe whether to begin with one small piece per slot, in two sizes, to measure the
+///   startup and per-byte costs
 public record PieceSizes(
     long shortBytes, long leastBytes, long mostBytes, long firstBytes, boolean probe) {
   private static final double ALIKE = 1.5;
@@ -25,13 +26,13 @@ public record PieceSizes(
         firstBytes);
   }
 
-  /// Returns these sizes without a least size, as if starts cost nothing.
+  /// Returns these sizes without a minimum, as if startup cost nothing.
   public PieceSizes anyLeast() {
     return new PieceSizes(shortBytes, 1, mostBytes, firstBytes, probe);
   }
 
-  /// Returns sizes for fewer pieces, of which the smallest are like the largest of these. A probe
-  /// stays as it is, because nothing is known of its times.
+  /// Returns sizes that give fewer pieces: the current maximum becomes the new minimum. A probe is
+  /// returned unchanged, because its timings aren't known yet.
   public PieceSizes coarser() {
     return probe
         ? this

@@ -3,7 +3,7 @@ package dev.millrace.balancer.plan;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// The speed of something that grows, over the last five seconds. Not thread-safe.
+/// Measures throughput over a sliding window of five seconds. Not thread-safe.
 public final class SpeedWindow {
   private static final long WINDOW_NANOS = 5_000_000_000L;
   private static final long STEP_NANOS = 100_000_000L;

@@ -12,7 +12,7 @@ import dev.millrace.net.LostChunks;
 import dev.millrace.net.VolumeLeases;
 import java.util.function.Supplier;
 
-/// What a balancer needs of stored content. Thread-safe.
+/// The operations on stored content that a balancer needs. Thread-safe.
 public interface JobContent {
   WrappedKey newSessionKey();
 
@@ -22,10 +22,10 @@ public interface JobContent {
   /// The chunks that the store has lost.
   LostChunks losses();
 
-  /// Opens an answer for a reader in the balancer's own process.
+  /// Opens a result for a reader in the balancer's own process.
   ContentReader open(Stored stored);
 
-  /// Makes the access to content for a node without a cluster.
+  /// Returns the implementation for a standalone node.
   static JobContent of(ContentStore store) {
     return new JobContent() {
       @Override
@@ -50,7 +50,8 @@ public interface JobContent {
     };
   }
 
-  /// Makes the access to content for the primary of a cluster. It has no keys, so it opens nothing.
+  /// Returns the implementation for a cluster's primary balancer, which has no keys and so can't
+  /// open content.
   static JobContent withoutKeys(Supplier<WrappedKey> sessionKeys, VolumeLeases leases) {
     return new JobContent() {
       @Override

@@ -21,9 +21,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Says where answers come from, from what the catalog has recorded. Thread-safe.
+/// Explains where a job's result came from, using the provenance recorded in the catalog.
+/// Thread-safe.
 public final class Origins {
-  /// Ancestors that are named.
+  /// The maximum number of ancestors listed.
   static final int ANCESTORS = 20;
 
   private final Catalog catalog;
@@ -32,7 +33,8 @@ public final class Origins {
     this.catalog = catalog;
   }
 
-  /// Where a job's answer comes from, with `mostInputs` of its inputs from `firstInput` on.
+  /// Explains the origin of a job's result, listing up to `mostInputs` inputs starting at
+  /// `firstInput`.
   ///
   /// @throws MillraceException NO_SUCH_JOB
   public Explanation explain(JobId id, int firstInput, int mostInputs) {
@@ -59,8 +61,8 @@ public final class Origins {
         .filter(folder -> !folder.isEmpty() && !inputs.getFirst().bucket().system());
   }
 
-  /// The job that computed a job's answer: itself, or the one that it was answered from, unless
-  /// that was forgotten.
+  /// Returns the job that computed a job's result: the job whose result it reused, if that record
+  /// still exists, or else the job itself.
   private Job computed(Job job) {
     return job.reusedFrom().flatMap(this::find).orElse(job);
   }
@@ -102,10 +104,10 @@ public final class Origins {
         ErrorCode.NO_SUCH_JOB, () -> catalog.query(new CatalogQuery.GetJob(id)));
   }
 
-  /// Returns a request that computes a job again from the same versions, and stores its answer
-  /// among the results.
+  /// Returns a request that reruns a job on the same input versions, and stores its result in the
+  /// results bucket.
   ///
-  /// @throws MillraceException NO_SUCH_JOB, NO_SUCH_VERSION when an input was destroyed
+  /// @throws MillraceException NO_SUCH_JOB, or NO_SUCH_VERSION if an input was destroyed
   public JobRequest again(JobId id) {
     Job computed = computed(catalog.query(new CatalogQuery.GetJob(id)));
     JobSpec spec = computed.spec();

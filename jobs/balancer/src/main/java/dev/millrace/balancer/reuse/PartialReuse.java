@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Finds an earlier job from whose answer a job can take parts over. Thread-safe.
+/// Finds an earlier job whose result a new job can partly reuse. Thread-safe.
 public final class PartialReuse {
   private final Catalog catalog;
   private final JobContent store;
@@ -35,15 +35,16 @@ public final class PartialReuse {
     this.store = store;
   }
 
-  /// What is taken over.
+  /// The parts to reuse from an earlier job.
   ///
-  /// @param key under which the job has to seal what it adds, when it takes sealed bytes over
-  /// @param rest the pieces that have to be run
+  /// @param key the key with which the new job must encrypt its own output, if it reuses encrypted
+  ///   output
+  /// @param rest the pieces that still have to run
   public record Found(JobId from, Optional<WrappedKey> key, TakeOver takeOver, List<Piece> rest) {}
 
-  /// What saves the most input; absent when nothing does.
+  /// Returns the reuse that skips the most input, or empty if nothing can be reused.
   ///
-  /// @param cut the pieces of inputs, as if they were all there are
+  /// @param cut cuts some inputs into pieces, as if they were the job's only inputs
   public Optional<Found> find(Admitted job, Function<InputLayout, List<Piece>> cut) {
     if (job.call().moved(Bytes.EMPTY, 0).isEmpty()) {
       return Optional.empty();
@@ -85,13 +86,14 @@ public final class PartialReuse {
     return store.hasAllCopies(earlier.answer().stored().content(), target.policy());
   }
 
-  /// What a job was, with its inputs; absent when it was removed.
+  /// Returns a job's specification with its inputs, or empty if the job was removed.
   private Optional<JobSpec> spec(JobId id) {
     return Failures.emptyOn(
         ErrorCode.NO_SUCH_JOB, () -> catalog.query(new CatalogQuery.GetJob(id)).spec());
   }
 
-  /// The extents of what the pieces wrote; those of an aggregate wrote nothing.
+  /// Returns the extents that the earlier job's pieces wrote. The pieces of an aggregating job
+  /// write none.
   private static Manifest pieces(Admitted job, Kin earlier) {
     return switch (job.call().combine()) {
       case Combine.Aggregate _ -> Manifest.EMPTY;

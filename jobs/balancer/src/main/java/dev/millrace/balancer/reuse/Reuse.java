@@ -38,8 +38,9 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Answers a job from the recorded result of an earlier one. It costs a few look-ups and one entry
-/// of the catalog's log, however many inputs there are. Thread-safe. See decision 11.
+/// Completes a job by reusing the recorded result of an earlier one. This costs a few lookups and
+/// one entry in the catalog's log, regardless of the number of inputs. Thread-safe. See decision
+/// 11.
 public final class Reuse {
   private static final Logger LOG = LoggerFactory.getLogger(Reuse.class);
   private static final int ATTEMPTS = 4;
@@ -52,7 +53,8 @@ public final class Reuse {
     this.store = store;
   }
 
-  /// The job `id`, which has succeeded; absent when it has to be run.
+  /// Completes job `id` from a recorded result and returns it, or returns empty if the job has to
+  /// run.
   public Optional<JobProgress> answer(JobId id, Asked asked) {
     Sha256 result = asked.result();
     if (catalog
@@ -79,7 +81,7 @@ public final class Reuse {
     return job.map(given -> JobViews.recorded(given, sizeBytes(given)));
   }
 
-  /// Adds the notes of a job that has ended. A reused answer has those of the job that computed it.
+  /// Adds the notes of an ended job. A reused result carries the notes of the job that computed it.
   public JobProgress withNotes(JobProgress recorded) {
     JobInfo job = recorded.job();
     if (!job.state().ended()) {
@@ -99,9 +101,10 @@ public final class Reuse {
         .flatMap(Job::provenance);
   }
 
-  /// An answer that is lost, or has too few copies for its new bucket, is computed again. Many
-  /// files are not counted one by one: they must have been written under the same policy, and a
-  /// missing copy must be allowed.
+  /// Whether a recorded result can be reused in a bucket. A result that is lost, or has too few
+  /// copies for that bucket, is recomputed. The copies of a multi-file result aren't counted
+  /// individually: the files must have been written under the same storage policy, and the bucket
+  /// must tolerate a missing copy.
   private boolean suits(RecordedResult recorded, BucketName bucket) {
     Bucket target = catalog.query(new CatalogQuery.GetBucket(bucket));
     try {
@@ -125,7 +128,8 @@ public final class Reuse {
     }
   }
 
-  /// The record does not name the bucket of the files, so each bucket is asked for their prefix.
+  /// Whether any file of a result is lost. The record doesn't include the files' bucket, so every
+  /// bucket is searched for their prefix.
   private boolean hasLostFile(RecordedResult.Many answer) {
     LostChunks losses = store.losses();
     if (!losses.possible()) {
@@ -155,7 +159,8 @@ public final class Reuse {
     return false;
   }
 
-  /// A repeated command gives the same job, so a lost reply does no harm.
+  /// Executes a command with retries. Repeating it returns the same job, so a lost response does no
+  /// harm.
   private Optional<Job> execute(CatalogCommand<Optional<Job>> command) {
     return Retry.forOutage(ATTEMPTS, time -> Waits.pause("job", time))
         .run(e -> e.code().kind() == ErrorCode.Kind.RETRYABLE, () -> catalog.execute(command));

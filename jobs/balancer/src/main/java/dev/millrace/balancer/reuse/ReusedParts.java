@@ -20,28 +20,29 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 
-/// The parts of an answer that a job can reuse, because an earlier job with the same program and
-/// arguments computed them. Pure.
+/// The parts of an earlier job's result that a new job with the same program and arguments can
+/// reuse. Pure.
 ///
-/// The unit is the *group*: the shortest run of pieces that is the answer to whole inputs. One
-/// large input is a group of many pieces; a piece into which a thousand small inputs were packed is
-/// one group. A group is taken over where the new job has the same inputs in the same order, under
-/// the same names and without others between them. Between the groups that are taken over are whole
-/// inputs, which are cut and run as if they were alone.
+/// The unit of reuse is the *group*: the shortest sequence of pieces that covers only whole inputs.
+/// One large input is a group of many pieces, and a piece that packs a thousand small inputs is a
+/// group by itself. A group is reused if the new job has the same inputs in the same order, with
+/// the same names and no other inputs between them. The inputs between reused groups are cut and
+/// run as if they were the only ones.
 ///
 /// ```
 /// before   | a      a      a | b c d e | f    f |
-/// now      | a      a      a | x | b c d e | g  |      a, and b to e, are taken over
+/// now      | a      a      a | x | b c d e | g  |      a, and b to e, are reused
 /// ```
 ///
 /// An empty input belongs to the piece that holds the next byte ([InputLayout#segments]), so a
-/// group is left alone where an empty input would come before it, or join it at the end.
+/// group isn't reused if an empty input would precede it or be added to its end.
 ///
-/// @param results of the tasks that need not be run
-/// @param rest the pieces that have to be
-/// @param inputBytes that need not be read
+/// @param results the results of the tasks that don't need to run
+/// @param rest the pieces that still have to run
+/// @param inputBytes the number of input bytes that don't need to be read
 public record ReusedParts(List<TaskResult> results, List<Piece> rest, long inputBytes) {
-  /// How much state is kept with an answer. More is not worth its place in the catalog.
+  /// The maximum amount of task state stored with a result. More than this isn't worth the space in
+  /// the catalog.
   static final long KEPT_BYTES = 2L << 20;
 
   private static final int PIECE_BYTES = 64;
@@ -52,7 +53,7 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
     rest = List.copyOf(rest);
   }
 
-  /// An input, and the name that answers give it.
+  /// An input, and the label under which it appears in results.
   private record Token(ObjectRef ref, String label) {
     static List<Token> of(JobSpec spec) {
       List<Token> tokens = new ArrayList<>(spec.inputs().size());
@@ -63,17 +64,17 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
     }
   }
 
-  /// Where a group is.
+  /// A group and its position in the earlier job.
   ///
-  /// @param firstInput its first input in the earlier job
-  /// @param firstExtent its first extent in the answer
+  /// @param firstInput the index of its first input in the earlier job
+  /// @param firstExtent the index of its first extent in the earlier result
   private record Group(AnswerParts.Group parts, int firstInput, int firstExtent) {}
 
-  /// The parts of an answer that can be taken over later; absent when none can, or too much would
-  /// have to be kept.
+  /// Describes the parts of a result that later jobs can reuse. Returns empty if there are none, or
+  /// if too much state would have to be stored.
   ///
-  /// @param kin the key of the job's kin
-  /// @param results of all pieces of its input
+  /// @param kin the digest shared by jobs that can reuse each other's parts
+  /// @param results the results of all pieces of the job's input
   public static Optional<AnswerParts> parts(
       Sha256 kin, Call call, InputLayout layout, List<TaskResult> results) {
     if (layout.totalBytes() == 0 || call.moved(Bytes.EMPTY, 0).isEmpty()) {
@@ -105,12 +106,12 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
         : Optional.of(new AnswerParts(kin, groups, Optional.empty()));
   }
 
-  /// What a job can take over from an earlier one of the same program and arguments.
+  /// Works out what a job can reuse from an earlier job with the same program and arguments.
   ///
-  /// @param before what that job was, and its answer's extents
-  /// @param now what the job is
-  /// @param layout of its inputs
-  /// @param cut the pieces of inputs, as if they were all there are
+  /// @param before the earlier job. `answer` holds the extents of its result
+  /// @param now the new job
+  /// @param layout the layout of the new job's inputs
+  /// @param cut cuts some inputs into pieces, as if they were the job's only inputs
   static ReusedParts plan(
       AnswerParts parts,
       JobSpec before,
@@ -148,7 +149,8 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
     return new ReusedParts(results, rest, inputBytes);
   }
 
-  /// Adds the pieces of inputs that have to be run, after `done` tasks that have not.
+  /// Adds the pieces for inputs that must be computed. `done` is the number of reused tasks before
+  /// them.
   private static void addGap(
       List<Piece> rest,
       int done,
@@ -182,7 +184,7 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
     return byFirst;
   }
 
-  /// The largest group whose inputs begin here.
+  /// Returns the largest reusable group that starts at the given input.
   private static Optional<Group> match(
       Map<Token, List<Group>> byFirst,
       List<Token> old,
@@ -205,8 +207,8 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
     return best;
   }
 
-  /// Whether no empty input next to these belongs to their pieces, and none of theirs to the pieces
-  /// next to them.
+  /// Whether a range of inputs is independent of its neighbours: no adjacent empty input belongs to
+  /// its pieces, and none of its empty inputs belongs to an adjacent piece.
   private static boolean alone(InputLayout layout, int from, int to) {
     boolean afterEmpty = from > 0 && layout.sizeBytes(from - 1) == 0;
     boolean endsEmpty = layout.sizeBytes(to - 1) == 0;
@@ -224,7 +226,7 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
     return new InputLayout(sizes, labels, 1);
   }
 
-  /// A group's results as those of the new job's tasks.
+  /// Converts a group's results into results of the new job's tasks.
   private static List<TaskResult> move(
       Group group, Manifest answer, int firstTask, int input, InputLayout layout, Call call) {
     List<TaskResult> moved = new ArrayList<>();

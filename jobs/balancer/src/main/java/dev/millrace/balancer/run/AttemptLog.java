@@ -27,11 +27,13 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/// The attempts of one job, for people and for [MissingAttempts]. Its changes go to the catalog
-/// with the job's other commands, so the next balancer continues it.
+/// The history of one job's task attempts, used for display and by [MissingAttempts]. Changes are
+/// saved along with the job's other catalog commands, so the next balancer can continue the
+/// history.
 ///
-/// It keeps the first [#USUAL_ATTEMPTS] attempts. Of later ones it keeps the
-/// [unusual][TaskAttempt#unusual] ones, up to [#MAX_ATTEMPTS] in all. The sums count every attempt.
+/// The log keeps the first [#USUAL_ATTEMPTS] attempts. After that it keeps only
+/// [unusual][TaskAttempt#unusual] ones, up to [#MAX_ATTEMPTS] in all. The totals count every
+/// attempt.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 public final class AttemptLog {
@@ -39,10 +41,11 @@ public final class AttemptLog {
   static final int MAX_ATTEMPTS = 4000;
   static final int DETAIL_CHARS = 200;
 
-  /// A balancer can always [announce][#announce] this many of its first attempts.
+  /// Each balancer may [announce][#announce] this many of its first attempts, however brief they
+  /// are.
   private static final int FIRST_ATTEMPTS = 256;
 
-  /// How long a change waits for another command that takes it along.
+  /// How long a change waits to be saved along with another command, before it gets its own.
   static final long UNSAVED_NANOS = 1_000_000_000L;
 
   private final Map<AttemptId, TaskAttempt> running = new HashMap<>();
@@ -53,7 +56,7 @@ public final class AttemptLog {
   /// Attempts from before [#begin] that left no result.
   private final List<TaskAttempt> unfinished = new ArrayList<>();
 
-  /// Attempts whose orders wait until the catalog has them.
+  /// Attempts that aren't sent to their workers until they have been saved in the catalog.
   private final Set<AttemptId> announced = new HashSet<>();
 
   private ResourceUsage usage = ResourceUsage.NONE;
@@ -63,9 +66,10 @@ public final class AttemptLog {
   private long beganNanos;
   private long savedNanos;
 
-  /// Sets the time of day, and continues what the catalog has. Call it before anything else.
+  /// Sets the wall-clock reference time, and loads the history saved in the catalog. Call this
+  /// before any other method.
   ///
-  /// @param recorded the results that the catalog has
+  /// @param recorded the task results recorded in the catalog
   public void begin(JobHistory earlier, List<TaskResult> recorded, long nowMillis, long now) {
     beganMillis = nowMillis;
     beganNanos = now;
@@ -88,7 +92,7 @@ public final class AttemptLog {
     nodes.replaceAll((_, work) -> work.stopped());
   }
 
-  /// An attempt was ordered or adopted.
+  /// Records that an attempt was assigned to a worker, or adopted from an earlier balancer.
   public void started(
       AttemptId id, TaskId task, Piece piece, NodeId node, boolean local, Cause cause, long now) {
     if (cause == Cause.ADOPTED && continues(id)) {
@@ -112,7 +116,8 @@ public final class AttemptLog {
             ""));
   }
 
-  /// Lets an attempt of an earlier balancer run again, if that balancer has saved it.
+  /// Marks an earlier balancer's attempt as running again. Returns false if that balancer didn't
+  /// save the attempt.
   private boolean continues(AttemptId id) {
     Optional<TaskAttempt> known = unfinished.stream().filter(one -> one.id().equals(id)).findAny();
     known.ifPresent(attempt -> {
@@ -122,13 +127,14 @@ public final class AttemptLog {
     return known.isPresent();
   }
 
-  /// Changes how an attempt of an earlier balancer has ended.
+  /// Changes the outcome of an earlier balancer's attempt.
   void amend(TaskAttempt earlier, Outcome outcome) {
     TaskAttempt attempt = Objects.requireNonNull(kept.get(earlier.index()));
     replace(attempt, attempt.with(outcome, attempt.detail()));
   }
 
-  /// Compares bytes, because the rest of a job is cut again when it goes on.
+  /// Whether an unfinished earlier attempt overlaps a piece. Byte ranges are compared rather than
+  /// task numbers, because a job's remaining input is recut when it resumes.
   private boolean triedBefore(TaskId task, Piece piece) {
     for (TaskAttempt earlier : unfinished) {
       if (earlier.task().stage() == task.stage()
@@ -140,10 +146,10 @@ public final class AttemptLog {
     return false;
   }
 
-  /// Asks for an attempt that has just started to be saved at once.
+  /// Requests that an attempt that has just started be saved immediately.
   ///
-  /// @param brief whether it takes less time than saving it
-  /// @return false when it is not worth that, or there is no room for it
+  /// @param brief whether the attempt takes less time than saving it would
+  /// @return false if the attempt isn't worth saving, or the log is full
   public boolean announce(AttemptId id, boolean brief) {
     TaskAttempt attempt = Objects.requireNonNull(running.get(id));
     int index = attempt.index();
@@ -164,7 +170,7 @@ public final class AttemptLog {
     return Collections.unmodifiableSet(announced);
   }
 
-  /// The worker has named the slot of a running attempt.
+  /// Records the slot that a worker has reported for a running attempt.
   public void slot(AttemptId id, int slot) {
     TaskAttempt attempt = running.get(id);
     if (attempt != null && slot > 0 && slot != attempt.slot()) {
@@ -183,7 +189,7 @@ public final class AttemptLog {
     usage = usage.plus(more);
   }
 
-  /// Does nothing when the attempt has ended before.
+  /// Records the outcome of an attempt, unless it has already ended.
   public void ended(AttemptId id, Outcome outcome, String detail, long now) {
     TaskAttempt attempt = running.remove(id);
     if (attempt != null) {
@@ -192,7 +198,7 @@ public final class AttemptLog {
     }
   }
 
-  /// An adopted attempt has finished. Only its worker knows how long it took.
+  /// Records that an adopted attempt has finished, using the duration that only its worker knows.
   public void finishedAfter(AttemptId id, long elapsedMillis) {
     TaskAttempt attempt = running.remove(id);
     if (attempt != null) {
@@ -202,8 +208,9 @@ public final class AttemptLog {
     }
   }
 
-  /// A worker holds an attempt that is not adopted. It is added if its balancer has not saved it,
-  /// which is certain only while all attempts are kept.
+  /// Records an attempt that a worker holds but that wasn't adopted. It is added only if the
+  /// earlier balancer didn't save it, which can be known only while the log still keeps every
+  /// attempt.
   public void passedOver(InheritedAttempts.Item item, long now) {
     AttemptId id = item.held().attempt();
     if (nextIndex < USUAL_ATTEMPTS
@@ -233,8 +240,8 @@ public final class AttemptLog {
     }
   }
 
-  /// Whether changes have waited so long that they need a command of their own. Then the wait
-  /// begins again.
+  /// Whether unsaved changes have waited long enough to need a command of their own. Returning true
+  /// restarts the wait.
   public boolean asksForSave(long now) {
     boolean due = !unsaved.isEmpty() && now - savedNanos >= UNSAVED_NANOS;
     if (due || unsaved.isEmpty()) {
@@ -243,12 +250,13 @@ public final class AttemptLog {
     return due;
   }
 
-  /// What the catalog lacks.
+  /// Returns the changes that haven't been saved in the catalog.
   public JobHistory unsaved() {
     return new JobHistory(List.copyOf(unsaved.values()), List.copyOf(nodes.values()), usage);
   }
 
-  /// The catalog has what [#unsaved] returned. An attempt that has changed since stays unsaved.
+  /// Records that a result of [#unsaved] has been saved. An attempt that has changed since then
+  /// stays unsaved.
   public void saved(JobHistory change, long now) {
     savedNanos = now;
     for (TaskAttempt attempt : change.attempts()) {
@@ -264,10 +272,10 @@ public final class AttemptLog {
     return new JobHistory(List.copyOf(all.values()), List.copyOf(nodes.values()), usage).page(from);
   }
 
-  /// How the job is spread over the nodes.
+  /// Describes how the job is spread over the nodes.
   ///
-  /// @param slots that the job can count on
-  /// @param waiting why the job waits
+  /// @param slots the number of slots that the job can expect to use
+  /// @param waiting the reason why the job is waiting
   public JobSpread spread(int slots, Optional<String> waiting) {
     return new JobSpread(List.copyOf(nodes.values()), slots, waiting, Optional.empty());
   }

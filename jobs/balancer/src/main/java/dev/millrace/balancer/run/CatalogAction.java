@@ -21,19 +21,19 @@ public sealed interface CatalogAction {
   /// Record these finished tasks.
   record Save(List<TaskResult> results) implements CatalogAction {}
 
-  /// Ask what follows a stage that is complete.
+  /// Decide what follows a completed stage.
   record Plan(int stage, List<TaskResult> results) implements CatalogAction {}
 
-  /// Put the answer together and publish it.
+  /// Assemble the job's result and publish it.
   ///
-  /// @param results of the last stage
-  /// @param pieces results of the first stage; the same where there is but one
+  /// @param results the results of the last stage
+  /// @param pieces the results of the first stage, which equal `results` in a single-stage job
   record Publish(Job job, List<TaskResult> results, List<TaskResult> pieces)
       implements CatalogAction {}
 
-  /// End the job without an answer, FAILED or CANCELLED.
+  /// End the job as FAILED or CANCELLED, without a result.
   ///
-  /// @param keepTasks whether what is finished is kept for another try
+  /// @param keepTasks whether finished tasks are kept for a retry
   record End(JobState state, ErrorMessage error, List<TaskFailure> failures, boolean keepTasks)
       implements CatalogAction {
     public static End of(JobState state, ErrorMessage error) {

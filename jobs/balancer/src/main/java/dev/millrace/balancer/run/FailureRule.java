@@ -7,55 +7,56 @@ import dev.millrace.model.FailureKind;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// What follows from a task's failure. Pure.
+/// Decides what happens after a task fails. Pure.
 ///
-/// The [FailureKind] decides whether a task is tried again. When a task's program finally fails or
-/// reaches a limit, the task is set aside and the others continue, because it can be run again
-/// alone later. A job ends immediately when most of its tasks fail, or when a task has any other
-/// failure.
+/// The [FailureKind] determines whether a task is retried. If a task's program fails or hits a
+/// limit on its last try, the task is set aside and the others continue, because it can be rerun
+/// alone later. A job ends immediately if too many of its tasks fail, or if a task finally fails
+/// for any other reason.
 ///
-/// @param clustered whether there can be other workers, and outputs can be lost
-/// @param deaths how many workers may end while they compute a task, before it is set aside
-/// @param once whether a task whose program fails is not tried again
+/// @param clustered whether other workers may exist, and outputs can be lost
+/// @param deaths how many workers may die while running a task before the task is set aside
+/// @param once whether to skip the retry when a task's program fails
 public record FailureRule(boolean clustered, int deaths, boolean once) {
   static final FailureRule ONE_MACHINE = new FailureRule(false, Integer.MAX_VALUE, false);
 
-  /// The rule for plug-ins, foreign workers and commands without a sandbox: these can end their
+  /// The rule for plug-ins, foreign workers and unsandboxed commands, all of which can crash their
   /// worker.
   static final FailureRule UNCONFINED = new FailureRule(true, 2, false);
 
-  /// The rule for Millrace's own instructions and sandboxed commands. When their worker ends, that
-  /// almost always has another reason.
+  /// The rule for Millrace's own instructions and sandboxed commands, which are almost never the
+  /// reason why a worker dies.
   static final FailureRule CONFINED = new FailureRule(true, 5, false);
 
-  /// Tries of a task that is lost again and again.
+  /// The maximum number of tries for a task whose attempts keep getting lost.
   static final int TRIES = 5;
 
-  /// The tries of a task that is lost again and again in a cluster. Their pauses outlast the time
-  /// until a silent node counts as lost.
+  /// The equivalent of `TRIES` in a cluster. The pauses between these tries add up to more than the
+  /// time after which a silent node is declared lost.
   static final int CLUSTER_TRIES = 12;
 
-  /// Tries of a task whose program fails or hits a limit.
+  /// The maximum number of tries for a task whose program fails or hits a limit.
   static final int PROGRAM_TRIES = 2;
 
-  /// How many times its limits a task may use that hit one.
+  /// The factor by which a task's limits are raised after it has hit one.
   static final int MORE_LIMITS = 2;
 
-  /// The pause before a lost task is tried again, times how often it was lost.
+  /// The pause before a lost task is retried. It is multiplied by the number of losses.
   static final long RETRY_NANOS = 200_000_000L;
 
-  /// When this many tasks were set aside and none is finished, the program is at fault.
+  /// If this many tasks are set aside before any has finished, the program is considered broken.
   static final int HOPELESS_TASKS = 3;
 
-  /// Where each input has an output of its own, the program is at fault when this many were set
-  /// aside and none is finished. A repeated job begins with the inputs that failed before, and must
-  /// get past them.
+  /// The equivalent of `HOPELESS_TASKS` for `--each` jobs. It is higher because a repeated job
+  /// starts with the inputs that failed before, and must get past them.
   static final int HOPELESS_INPUTS = 100;
 
-  /// Tasks that may be set aside before the job ends; beyond them a tenth of all.
+  /// The number of tasks that may be set aside without ending the job, or a tenth of all tasks if
+  /// that is more.
   private static final int SET_ASIDE_TASKS = 16;
 
-  /// Failures that need not happen on another worker. One that stops cancels its attempts.
+  /// Errors that might not occur on another worker. CANCELLED is included because a worker that
+  /// shuts down cancels its attempts.
   private static final Set<ErrorCode> OF_ONE_WORKER =
       Set.of(
           ErrorCode.DISK_FULL,
@@ -88,9 +89,9 @@ public record FailureRule(boolean clustered, int deaths, boolean once) {
     return clustered && OF_ONE_WORKER.contains(code) ? FailureKind.LOST : FailureKind.of(code);
   }
 
-  /// The pause before the next try of a task; absent when there is none.
+  /// Returns the pause before a task's next try, or empty if the task isn't retried.
   ///
-  /// @param history with its latest failure, which is of this `kind`
+  /// @param history the task's history, including its latest failure, which is of the given `kind`
   OptionalLong pauseNanos(RetryHistory history, FailureKind kind) {
     boolean again =
         switch (kind) {
@@ -103,10 +104,10 @@ public record FailureRule(boolean clustered, int deaths, boolean once) {
         : OptionalLong.empty();
   }
 
-  /// Whether a job ends when a task has failed for good.
+  /// Whether a task's final failure ends the whole job.
   ///
-  /// @param stage with that task among those set aside
-  /// @param each whether each input has an output of its own
+  /// @param stage the stage, in which the task has already been set aside
+  /// @param each whether each input has its own output
   static boolean endsJob(FailureKind kind, StageRun stage, boolean each) {
     int aside = stage.setAsideTasks();
     return switch (kind) {

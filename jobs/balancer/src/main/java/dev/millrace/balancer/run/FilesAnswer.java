@@ -27,10 +27,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The files of a job's answer, as its tasks finish: no two may have the same name, and one log
-/// entry must take them all. Not thread-safe. See decision 12.
+/// Collects the output files of a job as its tasks finish, and checks that they can be published
+/// together: their names must be unique, and they must fit into one log entry. Not thread-safe. See
+/// decision 12.
 public final class FilesAnswer {
-  /// UTF-8 bytes of all keys: half of the largest log entry.
+  /// The maximum total size of all keys in UTF-8 bytes, which is half of the largest log entry.
   static final long KEY_BYTES = 8 * ByteUnits.MIB;
 
   private final ObjectKey prefix;
@@ -38,7 +39,7 @@ public final class FilesAnswer {
   private long keyBytes;
   private Optional<String> refusal = Optional.empty();
 
-  /// @param prefix of the files' keys, without the `/` after it
+  /// @param prefix the common prefix of the files' keys, without the trailing `/`
   FilesAnswer(ObjectKey prefix) {
     this.prefix = prefix;
   }
@@ -49,7 +50,7 @@ public final class FilesAnswer {
     return refusal;
   }
 
-  /// Takes what a task wrote.
+  /// Adds the files that a task wrote.
   void add(TaskResult result) {
     try {
       take(result);
@@ -58,7 +59,7 @@ public final class FilesAnswer {
     }
   }
 
-  /// Forgets what a task wrote, because it will run again.
+  /// Removes the files of a task that will be rerun.
   void remove(TaskResult result) {
     for (TaskFile file : FileTable.read(result.state())) {
       tasks.remove(file.name());
@@ -98,7 +99,8 @@ public final class FilesAnswer {
     return new ObjectKey(prefix + "/" + file.name());
   }
 
-  /// Whether the table in a result has only files of its task, and fits the chunks that it names.
+  /// Whether a result's file table lists only files of its own task, and matches the result's
+  /// extents.
   public static boolean fits(JobId job, TaskResult result) {
     List<TaskFile> files;
     try {
@@ -121,9 +123,9 @@ public final class FilesAnswer {
     return next == output.extents().size();
   }
 
-  /// What is published of a complete job.
+  /// Returns the files to publish for a completed job.
   ///
-  /// @param results of all tasks, in order
+  /// @param results the results of all tasks, in order
   public static List<PublishedFile> of(Job job, List<TaskResult> results) {
     List<PublishedFile> files = new ArrayList<>();
     for (TaskResult result : results) {

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// The attempts of earlier balancers that workers hold, until their jobs adopt or refuse them. Not
-/// thread-safe.
+/// Tracks the attempts that earlier balancers started and that workers still hold, until their jobs
+/// adopt or reject them. Not thread-safe.
 public final class InheritedAttempts {
   /// An attempt, and the worker that holds it.
   public record Item(NodeId worker, HeldAttempt held) {
@@ -23,7 +23,8 @@ public final class InheritedAttempts {
       return new Piece(held.task().task(), held.inputOffset(), held.inputBytes());
     }
 
-    /// A result is only released, because an earlier balancer may have recorded it.
+    /// Returns the directive that rejects this attempt. A finished attempt is released rather than
+    /// discarded, because an earlier balancer may have recorded its result.
     public Directive refusal() {
       return held.result().isPresent()
           ? new Directive.Release(worker, List.of(held.attempt()))
@@ -47,7 +48,7 @@ public final class InheritedAttempts {
     }
   }
 
-  /// Follows an attempt that ends before it is adopted.
+  /// Applies a worker's report about an attempt that hasn't been adopted yet.
   public void report(NodeId from, TaskReport report) {
     Item item = items.get(report.attempt());
     if (item == null || !item.worker().equals(from)) {

@@ -12,7 +12,7 @@ import dev.millrace.program.Combine;
 import java.util.List;
 import java.util.Optional;
 
-/// How far a job has come and how fast, for people. Not thread-safe.
+/// Measures a job's progress and speed for display. Not thread-safe.
 final class JobMeter {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
@@ -25,9 +25,9 @@ final class JobMeter {
     this.combine = combine;
   }
 
-  /// Takes note of the time.
+  /// Samples the stage's progress.
   ///
-  /// @return whether more was read since the last time
+  /// @return whether more input was read since the previous call
   boolean tick(StageRun stage, long now) {
     long bytes = stage.bytesDone();
     boolean more = bytes != seenBytes;
@@ -36,13 +36,13 @@ final class JobMeter {
     return more;
   }
 
-  /// The answer of a job that is there only at its end.
+  /// Sets the size of a result that only becomes available when the job ends.
   void answered(long bytes) {
     answerBytes = bytes;
   }
 
   /// @param goesOn whether more tasks may run
-  /// @param usableSlots slots that this job can count on
+  /// @param usableSlots the number of slots that this job can expect to use
   JobProgress progress(
       Job job, long revision, StageRun stage, boolean goesOn, long now, int usableSlots) {
     long total = stage.totalBytes();
@@ -66,7 +66,7 @@ final class JobMeter {
         stage.tasks(),
         job.state().ended() ? 0 : speed.bytesPerSecond(),
         remaining,
-        // The input of a step only places it, and isn't read as a piece.
+        // A step's input is only used for placement, and isn't read as a piece.
         job.spec().program().isStep() ? Optional.empty() : stall(stage, now),
         combine instanceof Combine.ConcatenateInOrder ? stage.bytesInOrder() : answerBytes,
         Optional.empty(),

@@ -25,35 +25,35 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// The life of one job that has not ended, as a state machine without threads or clock. It goes
-/// through these phases:
+/// The state machine of one unfinished job. It has no threads or clock, and goes through these
+/// phases:
 ///
 /// | from | to | when |
 /// |---|---|---|
 /// | `Running` | `Planning` | all tasks of the stage are finished, and others may follow |
 /// | `Running` | `Publishing` | all tasks are finished, and no stage can follow |
 /// | `Planning` | `Running` | another stage follows |
-/// | `Planning` | `Publishing` | none does |
-/// | `Running`, `Planning` | `Stopping` | it was cancelled or can't succeed |
-/// | `Publishing` | `Stopping` | the answer can't be made or published, or is cancelled before |
+/// | `Planning` | `Publishing` | no stage follows |
+/// | `Running`, `Planning` | `Stopping` | the job was cancelled or can't succeed |
+/// | `Publishing` | `Stopping` | the result can't be published, or the job is cancelled first |
 /// | `Planning`, `Publishing` | `Running` | the output of a task was lost |
-/// | `Publishing`, `Stopping` | `Ended` | the catalog says so |
+/// | `Publishing`, `Stopping` | `Ended` | the catalog has recorded the end |
 ///
-/// A job that goes on after a restart begins with `Running`, or with the phase after it when all
-/// tasks of its first stage are recorded.
+/// A resumed job starts in `Running`, or in the next phase if all tasks of its first stage are
+/// already recorded.
 ///
-/// The tasks of the present stage are in [StageRun]. The result of a finished task is recorded in
-/// the catalog in batches, for a balancer that goes on after a restart. `Stopping` lasts until the
-/// running attempts have stopped, or for two seconds. What follows from a task that fails is up to
-/// the [FailureRule]. Files of an answer that can't be published together end the job, too.
+/// [StageRun] holds the tasks of the current stage. Task results are recorded in the catalog in
+/// batches, so that the job can resume after a restart. `Stopping` lasts until the running attempts
+/// have stopped, or for two seconds. [FailureRule] decides what happens when a task fails. The job
+/// also fails if its output files can't be published together.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 public final class JobRun {
   /// How long attempts may take to stop before a job ends without them.
   private static final long STOP_NANOS = 2_000_000_000L;
 
-  /// How often results are sent again whose chunks are gone, while the volume map doesn't show
-  /// which.
+  /// How many times to resend results rejected with CHUNK_GONE, while the volume map doesn't yet
+  /// show which chunks were lost.
   public static final int UNEXPLAINED_REFUSALS = 8;
 
   private final Combine combine;
@@ -75,7 +75,7 @@ public final class JobRun {
   private boolean outputsLost;
   private int refusals;
 
-  /// The stage that people see. A reduction is shown as the end of the stage before it.
+  /// The stage shown to users. A reduction is shown as the end of the preceding stage.
   private StageRun shown;
 
   private long revision;
@@ -158,7 +158,7 @@ public final class JobRun {
     return stage.stage() < stages.size() - 1;
   }
 
-  /// Whether its results may have to replace recorded ones.
+  /// Whether outputs were lost, so that new results may have to replace recorded ones.
   public boolean outputsLost() {
     return outputsLost;
   }
@@ -167,7 +167,7 @@ public final class JobRun {
     return unrecorded.size();
   }
 
-  /// Something that people see has changed outside of this.
+  /// Advances the revision after a user-visible change outside this class.
   public void touch() {
     revision++;
   }
@@ -180,7 +180,7 @@ public final class JobRun {
     return phase instanceof Phase.Stopping;
   }
 
-  /// Whether the answer that is being published isn't wanted any more.
+  /// Whether the job was cancelled while its result was being published.
   public boolean cancelled() {
     return phase instanceof Phase.Publishing publishing && publishing.cancelled();
   }
@@ -189,7 +189,7 @@ public final class JobRun {
     return revision;
   }
 
-  /// Sets the pace that earlier jobs had with the pieces of their inputs.
+  /// Sets the expected speed of the first stage, learned from earlier jobs.
   public void expect(Pace pace) {
     if (stage.stage() == 0) {
       stage.expect(pace);
@@ -242,10 +242,9 @@ public final class JobRun {
     revision++;
   }
 
-  /// Runs finished pieces again whose results can't be trusted. A reduction begins again after
-  /// them.
+  /// Reruns finished pieces whose results can't be trusted, and then any reduction.
   ///
-  /// @return whether there were any
+  /// @return whether there were any such pieces
   public boolean withdraw(Predicate<TaskResult> doubted) {
     if (stopping()
         || ended()
@@ -260,7 +259,7 @@ public final class JobRun {
     return true;
   }
 
-  /// A task failed: it is tried again when that makes sense, else it is set aside, or the job ends.
+  /// Handles a failed task by retrying it, setting it aside, or ending the job.
   ///
   /// @param how where and how the attempt failed
   public void failed(Piece piece, TaskFailure how, long now) {
@@ -275,7 +274,7 @@ public final class JobRun {
   }
 
   private void setAside(Phase.Running running, TaskFailure how, long now) {
-    // What a reduction refuses, such as unsorted lines, is the fault of no single piece.
+    // If a reduction rejects its input, such as unsorted lines, no single piece is at fault.
     boolean ofWholeJob = reducing() && how.kind() == FailureKind.FINAL;
     if (failures.size() < Job.FAILURES && !ofWholeJob) {
       failures.add(how);
@@ -292,7 +291,7 @@ public final class JobRun {
     }
   }
 
-  /// Goes on when nothing of the stage is left to run.
+  /// Moves to the next phase if the stage has nothing left to run.
   private void settle(Phase.Running running, long now) {
     if (unpublishable().isPresent()) {
       stop(unpublishable(), now);
@@ -303,8 +302,8 @@ public final class JobRun {
     }
   }
 
-  /// Runs the tasks again whose outputs are lost and still needed. When the present stage reads
-  /// such an output, its running tasks wait again, and the job goes back to the stage before.
+  /// Reruns tasks whose outputs are lost but still needed. If the current stage reads such an
+  /// output, its running tasks are requeued and the job returns to the previous stage.
   public void repeat(Predicate<TaskResult> lost) {
     repeat(lost, TaskAttempt.Cause.OUTPUT_LOST);
   }
@@ -348,16 +347,16 @@ public final class JobRun {
     backoff.reset();
   }
 
-  /// @param why the job fails; absent when it was cancelled
+  /// @param why the reason why the job fails, or empty if it was cancelled
   private void stop(Optional<ErrorMessage> why, long now) {
     stage.stop();
     enter(new Phase.Stopping(why, now));
   }
 
-  /// The plan has come to a further stage.
+  /// Starts the next stage.
   ///
-  /// @param rest its pieces still to run
-  /// @param done what was recorded of them already
+  /// @param rest the stage's pieces that still have to run
+  /// @param done the stage's results that are already recorded
   public void begin(int number, List<Piece> rest, List<TaskResult> done) {
     Check.that(
         phase instanceof Phase.Planning && number == stage.stage() + 1,
@@ -372,14 +371,13 @@ public final class JobRun {
     revision++;
   }
 
-  /// No stage follows: the output of the present one is the answer.
+  /// Records that no stage follows, so the current stage's output is the job's result.
   public void planned() {
     Check.that(phase instanceof Phase.Planning, "planned in %s", phase);
     enter(new Phase.Publishing(false));
     revision++;
   }
 
-  /// The plan failed.
   public void planFailed(MillraceException why, long now) {
     Check.that(phase instanceof Phase.Planning, "plan failed in %s", phase);
     stop(Optional.of(ErrorMessage.of(why)), now);
@@ -416,8 +414,8 @@ public final class JobRun {
           unrecorded.due(now) || !attempts.announced().isEmpty()
               ? new CatalogAction.Save(batch())
               : await;
-      // Recorded first: the next stage reads it from there, and publishing frees what the answer
-      // does not name. A small reduction has the results in its order, and they have no chunks.
+      // Record results first: the next stage reads them from the catalog, and publishing frees
+      // unused chunks. A small reduction gets them in its task order, and they have no chunks.
       case Phase.Planning _ ->
           unrecorded.isEmpty()
                   || (combine instanceof Combine.Aggregate
@@ -430,7 +428,7 @@ public final class JobRun {
         if (stage.runningTasks() > 0 && now - stopping.sinceNanos() < STOP_NANOS) {
           yield await;
         }
-        // Recorded first, so that ending the job frees what they wrote.
+        // Record the results first, so that ending the job frees what the tasks wrote.
         yield unrecorded.isEmpty() ? end(stopping.why()) : new CatalogAction.Save(batch());
       }
       case Phase.Ended _ -> new CatalogAction.Done();
@@ -464,15 +462,15 @@ public final class JobRun {
             .noneMatch(how -> how.kind() == FailureKind.FINAL || how.kind() == FailureKind.LOST);
   }
 
-  /// The result of a task for a reader of the answer, once the catalog has it. Until then another
-  /// balancer could compute other bytes in its place, and the reader would join two answers.
+  /// Returns a task's result for streaming, but only once it is recorded. Until then, another
+  /// balancer could compute different bytes, and the reader would mix two results.
   public Optional<TaskResult> readable(int task) {
     return stage.result(task).filter(result -> ended() || !unrecorded.mayLack(result));
   }
 
-  /// Asks for a finished task to be recorded at once, because a reader waits for it.
+  /// Asks for a finished task to be recorded at once, because a reader is waiting for it.
   ///
-  /// @return whether that is news for the driver
+  /// @return whether this is a new request, which the driver must be told about
   public boolean expedite(int task) {
     return stage.result(task).isPresent() && unrecorded.expedite();
   }
@@ -494,7 +492,7 @@ public final class JobRun {
     }
   }
 
-  /// Recording failed. While the job runs it is tried again later: it only saves work.
+  /// Handles a failure to record results. A running job retries later, as they only save work.
   public void recordFailed(MillraceException why, long now) {
     if (stopping()) {
       unrecorded.drop();
@@ -510,7 +508,7 @@ public final class JobRun {
     return rule.clustered() && refusals <= UNEXPLAINED_REFUSALS;
   }
 
-  /// Publishing failed: tried again when the failure may pass and no one cancelled.
+  /// Retries a failed publication if the failure may be temporary and the job isn't cancelled.
   public void publishFailed(MillraceException why, long now) {
     Check.that(phase instanceof Phase.Publishing, "publish failed in %s", phase);
     if (cancelled()) {
@@ -525,7 +523,7 @@ public final class JobRun {
     revision++;
   }
 
-  /// Ending the job in the catalog failed: tried again when the failure may pass.
+  /// Handles a failure to end the job in the catalog, retrying if it may be temporary.
   public void endFailed(MillraceException why, long now) {
     if (why.code().kind() == ErrorCode.Kind.RETRYABLE
         || why.code().kind() == ErrorCode.Kind.EXHAUSTED) {
@@ -543,7 +541,7 @@ public final class JobRun {
             failures));
   }
 
-  /// The job as the catalog ended it.
+  /// Enters the `Ended` phase with the job's final record.
   public void ended(Job last) {
     Check.that(last.state().ended(), "job in %s", last.state());
     job = last;
@@ -553,9 +551,9 @@ public final class JobRun {
     revision++;
   }
 
-  /// Cuts again what was not begun of the input.
+  /// Recuts the part of the input that hasn't been started.
   ///
-  /// @param cut the pieces from the one that it is given on
+  /// @param cut returns new pieces, starting at the piece that it is given
   public void recut(Function<Piece, List<Piece>> cut) {
     if (phase instanceof Phase.Running && stage.stage() == 0 && stage.totalBytes() > 0) {
       stage.untouched().ifPresent(from -> stage.recut(cut.apply(from)));
@@ -563,21 +561,18 @@ public final class JobRun {
     }
   }
 
-  /// Takes note of the time.
   public void tick(long now) {
     if (meter.tick(shown, now)) {
       revision++;
     }
   }
 
-  /// The answer of a job that is there only at its end.
+  /// Sets the size of a result that only becomes available when the job ends.
   public void answered(long bytes) {
     meter.answered(bytes);
   }
 
-  /// How far the job has come.
-  ///
-  /// @param usableSlots slots that this job can count on
+  /// @param usableSlots the number of slots that this job can expect to use
   public JobProgress progress(long now, int usableSlots) {
     boolean goesOn =
         switch (phase) {

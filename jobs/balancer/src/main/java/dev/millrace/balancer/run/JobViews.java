@@ -21,18 +21,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// What people are told of jobs that don't run here, and why jobs ended.
+/// Builds the progress reports of jobs that aren't running here, and the messages that explain why
+/// a job ended.
 public final class JobViews {
-  /// The revision of every ended job: larger than any that a running one reaches, and still exact
-  /// as a double, for readers of JSON.
+  /// The revision of every ended job. It is larger than any that a running job reaches, but still
+  /// exact as a double for JSON clients.
   static final long ENDED_REVISION = (1L << 53) - 1;
 
-  /// Which try of its tasks ended when the node ended abnormally for the second time.
+  /// The attempt number reported for a job's tasks after the node has crashed for the second time.
   private static final int SUSPECT_ATTEMPT = 2;
 
   private JobViews() {}
 
-  /// A job of which only the catalog's record is left.
+  /// Returns the progress of a job that is known only from its catalog record.
   public static JobProgress recorded(Job job, long outputBytes) {
     long revision = job.state().ended() ? ENDED_REVISION : 0;
     return new JobProgress(
@@ -52,10 +53,11 @@ public final class JobViews {
         List.of());
   }
 
-  /// Adds the notes of a job that has ended: those from its runs, and the one about changed files
-  /// that it replaced.
+  /// Adds the notes of an ended job: those from its program's processes, and any about changed
+  /// files that it overwrote.
   ///
-  /// @param ofTasks supplies the notes from the runs. It is called only if the program has runs
+  /// @param ofTasks supplies the notes from the processes. It is called only if the program starts
+  ///   processes
   public static JobProgress withNotes(JobProgress ended, Supplier<List<String>> ofTasks) {
     Program program = ended.job().spec().program();
     List<String> notes =
@@ -86,9 +88,9 @@ public final class JobViews {
         last.notes());
   }
 
-  /// Why a job failed, when its finished tasks are kept.
+  /// Returns the error for a failed job whose finished tasks are kept.
   ///
-  /// @param first what the first task failed with
+  /// @param first the error of the first task that failed
   static ErrorMessage setAside(JobId id, StageRun stage, ErrorMessage first) {
     String text =
         "job %s: %s of %s tasks failed: %s, then run 'millrace retry %s --failed' to rerun only those tasks"
@@ -100,7 +102,7 @@ public final class JobViews {
     return failure.with("failedTasks", stage.setAsideTasks()).with("tasks", stage.tasks());
   }
 
-  /// Why a job failed that gives each input an output of its own.
+  /// Returns the error for a failed `--each` job.
   static ErrorMessage inputsFailed(Job job, StageRun stage, ErrorMessage first) {
     int inputs =
         job.spec().inputs().size() / job.spec().program().settings().companions().groupSize();
@@ -117,22 +119,22 @@ public final class JobViews {
     return counted(first.reworded(text), stage);
   }
 
-  /// Why a job failed, when nothing of it is kept.
+  /// Returns the error for a failed job of which nothing is kept.
   ///
-  /// @param first what its first task failed with
+  /// @param first the error of the first task that failed
   static ErrorMessage failed(JobId id, ErrorMessage first) {
     return first.reworded(first.text() + ", and see 'millrace job " + id + "'");
   }
 
-  /// Why a job failed whose tasks wrote files that can't be published together.
+  /// Returns the error for a job whose output files can't be published together.
   static ErrorMessage unpublishable(String why) {
     return ErrorMessage.of(ErrorCode.JOB_FAILED, why).with(ErrorInfo.REASON, "invalid-outputs");
   }
 
-  /// The failure of a job with which the node ended abnormally. It names all that is not finished
-  /// from the first gap on: which task was to blame is not known.
+  /// Returns the failure of a job that was running when the node crashed. The task at fault is
+  /// unknown, so the failure covers the first range of input that isn't finished.
   ///
-  /// @param inputBytes of the job
+  /// @param inputBytes the job's total input size
   public static TaskFailure suspect(
       List<TaskResult> done, long inputBytes, NodeId node, ErrorMessage why) {
     List<TaskResult> pieces =

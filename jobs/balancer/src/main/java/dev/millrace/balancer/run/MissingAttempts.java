@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// Carries the blame for dead workers across a takeover, for one job. An attempt that runs or is
-/// blamed according to the job's history, and that no worker holds, counts as having ended its
-/// worker, unless that worker has run all the time. Not thread-safe.
+/// Preserves one job's count of worker crashes across a balancer takeover. If the job's history
+/// shows an attempt as running or blamed, but no worker holds it, the attempt is assumed to have
+/// crashed its worker, unless that worker has been running the whole time. Not thread-safe.
 public final class MissingAttempts {
   /// How long a slow worker has to show that it still holds an attempt.
   public static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -29,7 +29,7 @@ public final class MissingAttempts {
   private final Map<AttemptId, Blamed> missing = new LinkedHashMap<>();
   private long blamedNanos;
 
-  /// @param earlier as the catalog has it
+  /// @param earlier the job's history as saved in the catalog
   public MissingAttempts(JobHistory earlier) {
     earlier.attempts().stream()
         .filter(one ->
@@ -38,7 +38,7 @@ public final class MissingAttempts {
         .forEach(running::add);
   }
 
-  /// The pieces of the input that must be cut as before, to keep their blame.
+  /// Returns the pieces that must be cut exactly as before, so that their blame still applies.
   public List<Piece> pieces() {
     return running.stream()
         .filter(one -> one.task().stage() == 0)
@@ -54,7 +54,8 @@ public final class MissingAttempts {
     return attempt.task().stage() == stage.stage() && stage.waits(piece(attempt));
   }
 
-  /// Blames the tasks of a stage, before any is adopted or begun.
+  /// Counts a worker crash against each task of the current stage whose attempt is missing. Call
+  /// this before any task is adopted or started.
   public void blame(JobRun run, List<InheritedAttempts.Item> held, long now) {
     StageRun stage = run.stage();
     for (TaskAttempt attempt : running) {
@@ -74,7 +75,7 @@ public final class MissingAttempts {
     running.removeIf(attempt -> attempt.task().stage() <= stage.stage());
   }
 
-  /// A worker that has answered late holds this attempt, so it has not ended.
+  /// Clears the blame for an attempt when a worker reports late that it still holds it.
   public void clearBlame(JobRun run, AttemptId id) {
     Blamed blamed = missing.remove(id);
     if (blamed != null) {
@@ -83,8 +84,8 @@ public final class MissingAttempts {
     }
   }
 
-  /// Clears the blame of the attempts whose workers have outlived them. An attempt is saved before
-  /// it is ordered, so a worker may never have got it.
+  /// Clears the blame for attempts whose workers didn't crash. An attempt is saved before it is
+  /// sent, so the worker may never have received it.
   public void clearBlameIfOutlived(JobRun run, Predicate<TaskAttempt> outlived) {
     missing.values().stream()
         .map(Blamed::attempt)
@@ -94,7 +95,7 @@ public final class MissingAttempts {
         .forEach(attempt -> clearBlame(run, attempt.id()));
   }
 
-  /// Sets the tasks aside that have ended too many workers, once the grace is over.
+  /// Once the grace period is over, sets aside the tasks that have crashed too many workers.
   public void judge(JobRun run, long now) {
     if (missing.isEmpty() || now - blamedNanos < GRACE_NANOS || run.wentBack()) {
       return;

@@ -3,28 +3,28 @@ package dev.millrace.balancer.run;
 import dev.millrace.base.ErrorMessage;
 import java.util.Optional;
 
-/// Where the life of a job stands, and what is known only there. [JobRun] lists what leads from one
-/// phase to another.
+/// The current phase of a job, with the state that exists only in that phase. [JobRun] lists the
+/// transitions.
 sealed interface Phase {
-  /// Tasks of the present stage run.
+  /// The tasks of the current stage are running.
   ///
-  /// @param setAside what the first task failed with that was set aside, if one was
+  /// @param setAside the error of the first task that was set aside, if any
   record Running(Optional<ErrorMessage> setAside) implements Phase {}
 
   /// A stage is complete, and it is not known yet what follows.
   record Planning() implements Phase {}
 
-  /// The answer is made and published.
+  /// The result is being assembled and published.
   ///
-  /// @param cancelled whether someone wants the job to stop, which may come too late
+  /// @param cancelled whether cancellation was requested, which may come too late
   record Publishing(boolean cancelled) implements Phase {}
 
-  /// No task begins any more, and those that run are to stop.
+  /// No more tasks are started, and the running ones are being stopped.
   ///
-  /// @param why the job fails; absent when it was cancelled
+  /// @param why the reason why the job fails, or empty if it was cancelled
   /// @param sinceNanos when the phase began
   record Stopping(Optional<ErrorMessage> why, long sinceNanos) implements Phase {}
 
-  /// The job has ended. Its record says how.
+  /// The job has ended, and its record holds the outcome.
   record Ended() implements Phase {}
 }

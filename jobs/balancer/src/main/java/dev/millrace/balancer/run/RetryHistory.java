@@ -8,14 +8,14 @@ import dev.millrace.model.task.TaskOrder.Try;
 import java.util.HashSet;
 import java.util.Set;
 
-/// What has happened to a task that needs more than one attempt.
+/// The retry state of a task that needs more than one attempt.
 ///
-/// @param tried its latest try, or the one that it waits for
-/// @param cause of that try
-/// @param losses attempts that were lost
-/// @param faults attempts whose program failed or hit a limit
-/// @param deaths workers that ended while they computed it
-/// @param failedOn the workers of all those attempts
+/// @param tried the latest try, or the one that the task is waiting for
+/// @param cause the reason for that try
+/// @param losses the number of attempts that were lost
+/// @param faults the number of attempts whose program failed or hit a limit
+/// @param deaths the number of workers that died while running the task
+/// @param failedOn the workers that ran the failed attempts
 public record RetryHistory(
     Try tried, Cause cause, int losses, int faults, int deaths, Set<NodeId> failedOn) {
   public static final RetryHistory NONE =

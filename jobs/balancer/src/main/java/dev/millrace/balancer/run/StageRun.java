@@ -40,7 +40,7 @@ public final class StageRun {
   private static final long PACE_AFTER_NANOS = 1_000_000_000L;
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
-  /// How long a task may read nothing before people are told.
+  /// How long a task may read nothing before it is reported as stalled.
   static final long STALL_NANOS = 60_000_000_000L;
 
   /// What a piece is expected to take before anything is known.
@@ -104,7 +104,7 @@ public final class StageRun {
     Check.that(waiting.size() == rest.size(), "a task is there twice");
   }
 
-  /// Which stage of the job, from 0.
+  /// The stage's index in the job, starting at 0.
   public int stage() {
     return stage;
   }
@@ -137,7 +137,7 @@ public final class StageRun {
     return finished == results.length;
   }
 
-  /// Whether nothing runs and nothing will.
+  /// Whether no task is running or waiting.
   boolean idle() {
     return waiting.isEmpty() && running.isEmpty();
   }
@@ -151,7 +151,7 @@ public final class StageRun {
     return Arrays.stream(results).filter(Objects::nonNull).toList();
   }
 
-  /// All results, when all are there.
+  /// Returns all results. The stage must be complete.
   public List<TaskResult> results() {
     List<TaskResult> all = new ArrayList<>(results.length);
     for (TaskResult result : results) {
@@ -208,7 +208,7 @@ public final class StageRun {
     running.put(task, new Running(piece, now));
   }
 
-  /// How much of its piece a task has read by now.
+  /// Records how much of its piece a task has read so far.
   public void read(int task, long bytes, long now) {
     Running reader = running.get(task);
     if (reader != null && bytes > reader.bytesRead) {
@@ -217,7 +217,7 @@ public final class StageRun {
     }
   }
 
-  /// A running task has ended, one way or the other.
+  /// Records that a task is no longer running, whatever its outcome.
   public void stopped(int task) {
     Check.that(running.remove(task) != null, "task %d was not running", task);
   }
@@ -244,7 +244,7 @@ public final class StageRun {
     }
   }
 
-  /// A task that has ended waits for its next try.
+  /// Requeues a stopped task, to be retried no earlier than `notBefore`.
   void waitAgain(Piece piece, long notBefore) {
     waitAgain(piece, TaskAttempt.Cause.RETRY);
     notBeforeNanos.put(piece.task(), notBefore);
@@ -255,22 +255,21 @@ public final class StageRun {
     note(piece.task(), before -> before.next(cause));
   }
 
-  /// Queues a task again whose latest worker has survived it, and forgets the deaths of earlier
-  /// workers.
+  /// Requeues a task that didn't crash its latest worker, and resets its count of worker deaths.
   private void waitBlameless(Piece piece, TaskAttempt.Cause cause) {
     note(piece.task(), before -> before.plusDeaths(-before.deaths()));
     waitAgain(piece, cause);
   }
 
-  /// All running tasks wait again.
+  /// Requeues all running tasks.
   void interrupt() {
     running.values().forEach(task -> waitBlameless(task.piece, TaskAttempt.Cause.RETRY));
     running.clear();
   }
 
-  /// The finished tasks whose outputs are lost wait again.
+  /// Requeues the finished tasks whose outputs are lost.
   ///
-  /// @return their results
+  /// @return the lost results
   List<TaskResult> repeat(Predicate<TaskResult> lost, TaskAttempt.Cause cause) {
     boolean wasComplete = complete() || !lostWhenComplete.isEmpty();
     List<TaskResult> gone = new ArrayList<>();
@@ -292,8 +291,8 @@ public final class StageRun {
     return gone;
   }
 
-  /// Whether a plan could distinguish this result from the lost one with which the stage had been
-  /// complete.
+  /// Whether a recomputed result differs, in a way that could affect the planning of later stages,
+  /// from the lost result that had completed the stage.
   boolean departsFromLost(TaskResult result) {
     TaskResult lost = lostWhenComplete.get(result.task());
     return lost != null
@@ -301,7 +300,7 @@ public final class StageRun {
             || lost.output().sizeBytes() != result.output().sizeBytes());
   }
 
-  /// A task that has ended is not tried again.
+  /// Counts a stopped task that won't be retried.
   void setAside() {
     setAside++;
   }
@@ -311,7 +310,7 @@ public final class StageRun {
     waiting.clear();
   }
 
-  /// The first of the pieces at the end of the input of which none was ever started.
+  /// Returns the first of the never-started pieces at the end of the input.
   Optional<Piece> untouched() {
     Optional<Piece> first = Optional.empty();
     int expected = results.length - 1;
@@ -325,9 +324,9 @@ public final class StageRun {
     return first;
   }
 
-  /// Puts others in the place of the pieces that were never started.
+  /// Replaces the never-started pieces at the end of the input.
   ///
-  /// @param pieces from the beginning of [#untouched] to the end of the input, in order
+  /// @param pieces the new pieces, in order, from the start of [#untouched] to the end of the input
   void recut(List<Piece> pieces) {
     Piece from = untouched().orElseThrow();
     long bytes = 0;
@@ -354,7 +353,7 @@ public final class StageRun {
         .max(Comparator.comparingLong(Stall::nanos));
   }
 
-  /// @param nanos since it read anything
+  /// @param nanos the time since the task last read anything
   record Stall(int task, long nanos) {}
 
   /// Bytes that finished tasks and those that run have read.
@@ -366,7 +365,7 @@ public final class StageRun {
     return Math.min(bytes, totalBytes);
   }
 
-  /// What the finished tasks wrote, up to the first that is not finished.
+  /// The output size of the finished tasks before the first unfinished one.
   long bytesInOrder() {
     return bytesInOrder;
   }
@@ -388,7 +387,7 @@ public final class StageRun {
     }
   }
 
-  /// Whether the pace of one of its own tasks is known.
+  /// Whether the speed of at least one of this stage's tasks has been measured.
   public boolean measured() {
     return !paces.isEmpty();
   }
@@ -414,8 +413,8 @@ public final class StageRun {
         .toArray()[paces.size() / 2];
   }
 
-  /// How many paces there can be to estimate from; one is enough when it is known from earlier
-  /// jobs.
+  /// The number of speed samples that an estimate can expect. One is enough if the speed is known
+  /// from earlier jobs.
   int pacesToCome() {
     return expected.isPresent() ? 1 : results.length;
   }

@@ -19,7 +19,8 @@ import java.util.Set;
 public final class StepReports {
   private StepReports() {}
 
-  /// Why a result can't be accepted, as the end of a sentence about it.
+  /// Returns why a result can't be accepted, phrased as the predicate of a sentence about the
+  /// result.
   public static Optional<String> flaw(JobId job, JobSpec spec, Step step, TaskResult result) {
     if (result.state().length() > StepReport.MAX_BYTES) {
       return Optional.of("has a report of " + result.state().length() + " bytes");

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// Results that the catalog doesn't have yet. They are recorded in batches: what is lost with the
-/// node is little, and so is the number of log entries. Not thread-safe.
+/// Buffers the task results that aren't yet recorded in the catalog. They are recorded in batches,
+/// which keeps the number of log entries low while losing little work in a crash. Not thread-safe.
 public final class UnrecordedResults {
   /// Results are recorded at once when this many are waiting.
   static final int TASKS = 64;
@@ -57,14 +57,14 @@ public final class UnrecordedResults {
 
   /// Makes the next batch due at once.
   ///
-  /// @return false when that was asked for before
+  /// @return false if that had already been requested
   boolean expedite() {
     boolean first = !awaited;
     awaited = true;
     return first;
   }
 
-  /// The first of them, as many as are recorded at once.
+  /// Returns the oldest results, up to the size of one batch.
   List<TaskResult> batch() {
     int count = 0;
     long bytes = 0;
@@ -79,7 +79,7 @@ public final class UnrecordedResults {
     return List.copyOf(results.subList(0, count));
   }
 
-  /// The first `count` are in the catalog.
+  /// Removes the first `count` results, which are now recorded in the catalog.
   void recorded(int count, long now) {
     results.subList(0, count).clear();
     awaited = false;

@@ -16,12 +16,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds what a reader of an answer can read next. Thread-safe.
+/// Finds the next part of a job's result that a reader can stream. Thread-safe.
 public final class AnswerFinder {
   /// The longest wait in one call. It is short, so that a gateway soon notices a silent balancer.
   private static final Duration WAIT = Duration.ofSeconds(1);
 
-  /// The most pieces in one call.
+  /// The maximum number of pieces returned by one call.
   private static final int PIECES = 64;
 
   private final LiveJobs jobs;
@@ -41,7 +41,7 @@ public final class AnswerFinder {
     LiveJob live = found.get();
     int first =
         switch (live.call.combine()) {
-          // A piece of a volunteer can be replaced until the job ends.
+          // A volunteer's piece may still be replaced until the job ends.
           case Combine.ConcatenateInOrder _ -> live.usesVolunteers() ? Integer.MAX_VALUE : task;
           case Combine.Aggregate _, Combine.Stages _ ->
               Integer.MAX_VALUE; // only its end is awaited
@@ -64,15 +64,15 @@ public final class AnswerFinder {
     throw new IllegalStateException("bug: job " + job.id() + " published a delete marker");
   }
 
-  /// An answer that is files can't be read as one stream.
+  /// Returns the error for a result that consists of files, and so can't be read as one stream.
   private static MillraceException files(Job job) {
     return MillraceException.invalid(
         "result of job %s: it consists of files, not of one stream: read them from mr://%s/%s/ when the job has succeeded"
             .formatted(job.id(), job.spec().outputBucket(), job.spec().outputKey()));
   }
 
-  /// @throws MillraceException JOB_FAILED with the job's own failure, CANCELLED, or UNAVAILABLE for
-  ///   one that doesn't run here
+  /// @throws MillraceException JOB_FAILED with the job's own failure, CANCELLED, or UNAVAILABLE if
+  ///   the job isn't running here
   private static void requireSuccess(Job job) {
     if (job.state() == JobState.SUCCEEDED) {
       return;

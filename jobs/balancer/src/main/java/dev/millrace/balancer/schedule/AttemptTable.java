@@ -25,16 +25,17 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// The attempts that workers have, and what follows for their tasks when they end. See decision 33.
+/// Tracks the attempts that workers are running, and updates their tasks when they end. See
+/// decision 33.
 ///
-/// A task can have several attempts at once. The first valid result wins, and only that one is sent
-/// to the catalog. The other attempts are discarded, and keep their places until their workers
-/// report their ends. A task has failed when its last attempt has.
+/// A task can have several attempts at once. The first valid result wins, and only that result is
+/// sent to the catalog. The other attempts are discarded, but keep their places until their workers
+/// report that they have ended. A task fails when its last attempt fails.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 final class AttemptTable {
-  /// A worker is silent for longer than this before it is suspected. So a younger attempt can't be
-  /// the reason.
+  /// A worker is suspected only after being silent for longer than this, so a younger attempt can't
+  /// have caused the silence.
   static final long SILENCE_NANOS = 500_000_000L;
 
   private final Map<AttemptId, LiveAttempt> attempts = new LinkedHashMap<>();
@@ -48,7 +49,7 @@ final class AttemptTable {
     this.directives = directives;
   }
 
-  /// The oldest first.
+  /// Returns all attempts, oldest first.
   Collection<LiveAttempt> all() {
     return attempts.values();
   }
@@ -57,8 +58,8 @@ final class AttemptTable {
     return refusedReports;
   }
 
-  /// Orders an attempt. If it can end its worker, it can end this balancer too. Then the order
-  /// waits until the next balancer would find the attempt in the catalog.
+  /// Starts an attempt. A task that can crash its worker can also crash this balancer, so its order
+  /// is held back until the attempt is saved in the catalog, where the next balancer would find it.
   void start(TaskPlacement.Choice choice, long now) {
     LiveAttempt attempt = add(new AttemptId(epoch, ++lastNumber), choice, now);
     LiveJob live = choice.live();
@@ -71,7 +72,7 @@ final class AttemptTable {
     }
   }
 
-  /// Sends the orders of a job whose attempts the catalog has by now.
+  /// Sends a job's held-back orders whose attempts have now been saved in the catalog.
   void sendAnnounced(LiveJob live, long now) {
     for (Directive.Start start : List.copyOf(live.unsent.values())) {
       LiveAttempt attempt = Objects.requireNonNull(attempts.get(start.order().attempt()));
@@ -83,7 +84,7 @@ final class AttemptTable {
     }
   }
 
-  /// Counts an attempt as begun.
+  /// Registers an attempt as started.
   LiveAttempt add(AttemptId id, TaskPlacement.Choice choice, long now) {
     LiveJob live = choice.live();
     WorkerLoad worker = choice.worker();
@@ -120,7 +121,8 @@ final class AttemptTable {
     return attempt;
   }
 
-  /// Takes note of what a running attempt has read. A status may be older than the attempt's end.
+  /// Records how much a running attempt has read. The status may arrive after the attempt has
+  /// ended.
   void read(NodeId from, TaskStatus status, long now) {
     LiveAttempt attempt = attempts.get(status.attempt());
     if (attempt == null || !attempt.wanted) {
@@ -141,16 +143,16 @@ final class AttemptTable {
     }
   }
 
-  /// Takes what a worker reports.
+  /// Processes a worker's report.
   ///
-  /// @param accepted hears of a result that has won
-  /// @return the job that has changed, if one has
+  /// @param accepted called with a result that has won
+  /// @return the job that changed, if any
   Optional<LiveJob> report(
       NodeId from, TaskReport report, BiConsumer<LiveJob, TaskResult> accepted, long now) {
     LiveAttempt attempt = attempts.get(report.attempt());
     if (attempt == null || !attempt.worker.node().equals(from)) {
-      // It is not discarded, because it may repeat a result that is recorded. And a worker may
-      // rightly report an attempt of an earlier balancer after it has listed it.
+      // The attempt isn't discarded, because the report may repeat a recorded result. A worker may
+      // also legitimately report an earlier balancer's attempt after listing it.
       refusedReports += report.attempt().epoch() < epoch ? 0 : 1;
       return Optional.empty();
     }
@@ -174,7 +176,7 @@ final class AttemptTable {
       case TaskReport.Failed failed -> {
         remove(attempt);
         if (attempt.wanted) {
-          // A volunteer's word does not fail a job.
+          // A failure reported by a volunteer isn't trusted to fail the job.
           FailureKind kind =
               attempt.worker.volunteer()
                   ? FailureKind.LOST
@@ -211,7 +213,8 @@ final class AttemptTable {
     return judged;
   }
 
-  /// Only the digest of the result is kept. An attempt that still runs serves as the check.
+  /// Discards a result that must be checked by a second computation, keeping only its digest. If
+  /// another attempt is still running, it serves as the check.
   private void awaitCheck(LiveAttempt attempt, long now) {
     directives.accept(new Directive.Discard(attempt.worker.node(), attempt.id));
     detach(attempt, Outcome.COMPARED, "", now);
@@ -255,7 +258,7 @@ final class AttemptTable {
     }
   }
 
-  /// A worker has stopped answering, or answers again.
+  /// Records that a worker has stopped responding, or has started responding again.
   void suspected(WorkerLoad worker, boolean suspect, long now) {
     if (worker.suspect != suspect) {
       worker.suspect = suspect;
@@ -317,12 +320,12 @@ final class AttemptTable {
     }
   }
 
-  /// Gives up all attempts of a job. The caller takes care of their tasks.
+  /// Abandons all attempts of a job. The caller must update their tasks.
   void discardAll(LiveJob live, Outcome outcome, String detail, long now) {
     live.allAttempts().forEach(attempt -> discard(attempt, outcome, detail, now));
   }
 
-  /// Lets the workers forget the results that no longer wait for the catalog.
+  /// Lets the workers forget results that have been recorded in the catalog.
   void release(LiveJob live) {
     Map<NodeId, List<AttemptId>> recorded = new HashMap<>();
     while (live.unreleased.size() > live.run.unrecordedTasks()) {
@@ -341,7 +344,7 @@ final class AttemptTable {
     }
   }
 
-  /// Ends an attempt for its task.
+  /// Removes an attempt from its task. The worker may still be running it.
   private static void detach(LiveAttempt attempt, Outcome outcome, String detail, long now) {
     attempt.wanted = false;
     List<LiveAttempt> ofTask = attempt.live.attemptsOf(attempt.piece.task());
@@ -352,7 +355,7 @@ final class AttemptTable {
     attempt.live.run.attempts().ended(attempt.id, outcome, detail, now);
   }
 
-  /// Ends an attempt for its worker.
+  /// Removes an attempt from its worker, and frees its place.
   private void remove(LiveAttempt attempt) {
     attempts.remove(attempt.id);
     attempt.live.unsent.remove(attempt.id);

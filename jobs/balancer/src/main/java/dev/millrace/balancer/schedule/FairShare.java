@@ -27,12 +27,12 @@ import java.util.function.Function;
 /// exception is a cluster job whose tasks take less time than their messages. It may fill all
 /// places, so that the slots don't wait for the network.
 ///
-/// @param allSlots of all workers
+/// @param allSlots the total number of slots on all workers
 record FairShare(WorkerLoad worker, int allSlots, long now) {
-  /// How long a job is young.
+  /// How long a job counts as recently started.
   static final long YOUNG_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /// A job is small when it has no more input for each slot.
+  /// A job counts as small if its input per slot is at most this size.
   private static final long SMALL_BYTES_PER_SLOT = 64 * ByteUnits.MIB;
 
   private static final Comparator<LiveJob> ORDER =
@@ -48,10 +48,11 @@ record FairShare(WorkerLoad worker, int allSlots, long now) {
     };
   }
 
-  /// The piece that gets the place; absent when no job has one that may begin now.
+  /// Chooses the piece that gets the worker's next place, or returns empty if no job may start one
+  /// now.
   ///
-  /// @param jobs in the order in which they began
-  /// @param piece what a job would begin on this worker
+  /// @param jobs the jobs in the order in which they started
+  /// @param piece returns the piece that a job would start on this worker
   <T> Optional<T> next(SequencedCollection<LiveJob> jobs, Function<LiveJob, Optional<T>> piece) {
     Optional<T> next = Optional.empty();
     if (!worker.placeFree()) {

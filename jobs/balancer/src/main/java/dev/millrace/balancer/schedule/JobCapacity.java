@@ -7,21 +7,23 @@ import dev.millrace.model.WithFiles;
 import java.util.Collection;
 import java.util.List;
 
-/// How much a balancer can have under way at once. All of it is on the heap.
+/// Limits how much work a balancer can have in progress at once, because all of it is held on the
+/// heap.
 final class JobCapacity {
   static final int MAX_JOBS = 10_000;
 
-  /// Inputs of all jobs: each has its name and its label.
+  /// The limit on the inputs of all jobs together. Each input has a name and a label in memory.
   static final int MAX_INPUTS = 300_000;
 
-  /// Text of all programs: what is made of it may take twenty times as much.
+  /// The limit on the text of all programs. Data derived from the text may take twenty times as
+  /// much memory.
   static final long PROGRAM_BYTES = 4 * ByteUnits.MIB;
 
-  /// Text of the names and labels of all inputs.
+  /// The limit on the total size of all input names and labels.
   static final long NAME_BYTES = 24 * ByteUnits.MIB;
 
-  /// Text of the programs that have many `--with` files. They have a budget of their own, so that a
-  /// few of them can't keep all other jobs out.
+  /// The limit on the text of programs that have many `--with` files. They have a separate budget,
+  /// so that a few of them can't lock out all other jobs.
   static final long FILE_LIST_BYTES = 8 * ByteUnits.MIB;
 
   private JobCapacity() {}
@@ -44,9 +46,9 @@ final class JobCapacity {
     return WithFiles.areMany(live.program.program());
   }
 
-  /// Refuses a further job where one of these is reached.
+  /// Rejects a new job if any of the limits has been reached.
   ///
-  /// @param jobs that are under way
+  /// @param jobs the jobs in progress
   /// @throws MillraceException BUSY
   static void check(Collection<LiveJob> jobs) {
     int inputs = 0;

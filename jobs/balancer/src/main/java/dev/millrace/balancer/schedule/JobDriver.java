@@ -45,15 +45,16 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Does what one job needs in the catalog, from beginning to end, on a thread of its own.
+/// Performs one job's catalog operations on a dedicated thread: it records results, plans stages,
+/// and publishes or ends the job.
 final class JobDriver implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(JobDriver.class);
 
-  /// How often progress is counted and delayed work looked at.
+  /// How often progress is sampled and delayed work is checked.
   private static final long TICK_NANOS = 200_000_000L;
 
-  /// What a first stage wrote is kept for later jobs when it has at most a quarter of the input's
-  /// bytes. More is not worth its space, since it can be computed again.
+  /// The output of a first stage is kept for later jobs if it is at most a quarter of the input's
+  /// size. Larger output isn't worth the space, since it can be recomputed.
   private static final int KEPT_SHARE = 4;
 
   private final LiveJobs jobs;
@@ -61,7 +62,7 @@ final class JobDriver implements Runnable {
   private final JobId id;
   private final Catalog catalog;
 
-  /// The present stage, when it is a further one.
+  /// The current stage, or empty during the first stage.
   private Optional<Stage> stage = Optional.empty();
 
   /// Whether the job's overwrite policy, or a step's quota, has kept it from publishing. It then
@@ -198,7 +199,7 @@ final class JobDriver implements Runnable {
         next.ifPresentOrElse(further -> live.begin(further, duty.results()), run::planned));
   }
 
-  /// Changes the job unless it was cancelled while its plan was made.
+  /// Applies a change unless the job was cancelled while the next stage was being planned.
   private void whilePlanning(LiveJobs.StateChange change) {
     jobs.change(
         live,
@@ -209,7 +210,8 @@ final class JobDriver implements Runnable {
         });
   }
 
-  /// What follows a stage that is complete; absent when its output is the answer.
+  /// Returns the stage that follows a completed one, or empty if the completed stage's output is
+  /// the job's result.
   private Optional<Stage> after(CatalogAction.Plan duty) {
     if (stage.filter(Stage::last).isPresent()) {
       return Optional.empty();
@@ -337,7 +339,7 @@ final class JobDriver implements Runnable {
     return notes;
   }
 
-  /// Makes the answer. If that fails, it tells the job and returns nothing.
+  /// Assembles the job's result. On failure, reports the error to the job and returns empty.
   private Optional<Stored> answer(CatalogAction.Publish duty) {
     try {
       return Optional.of(Publisher.answer(duty.job(), live.call.combine(), duty.results()));
@@ -345,7 +347,7 @@ final class JobDriver implements Runnable {
       notPublished(e);
       return Optional.empty();
     } catch (RuntimeException | OutOfMemoryError e) {
-      // The job fails, the node goes on.
+      // Fail the job, but keep the node running.
       LOG.error("event=job-answer-failed job={}", id, e);
       notPublished(
           new MillraceException(
@@ -354,7 +356,7 @@ final class JobDriver implements Runnable {
     }
   }
 
-  /// The catalog did not publish the answer.
+  /// Handles the catalog's refusal to publish the result.
   private void refused(MillraceException why) {
     if (why.code() == ErrorCode.CANCELLED) {
       adoptEnd();
@@ -386,7 +388,8 @@ final class JobDriver implements Runnable {
     jobs.change(live, (run, now) -> run.publishFailed(why, now));
   }
 
-  /// What later jobs can take over. Only a job whose answer is recorded has any.
+  /// Returns the parts that later jobs can reuse. Only a job whose result is recorded for reuse has
+  /// any.
   private Optional<AnswerParts> kept(CatalogAction.Publish duty) {
     if (duty.job().provenance().flatMap(Provenance::result).isEmpty()) {
       return Optional.empty();
@@ -399,7 +402,7 @@ final class JobDriver implements Runnable {
     };
   }
 
-  /// Keeps what the pieces wrote, which is not the answer here, unless it is too much.
+  /// Stores the first stage's output separately from the result, unless it is too large.
   private Optional<AnswerParts> keepApart(CatalogAction.Publish duty, AnswerParts parts) {
     long sizeBytes = duty.pieces().stream().mapToLong(piece -> piece.output().sizeBytes()).sum();
     // The size of a row says nothing about what it costs to compute.
@@ -413,7 +416,7 @@ final class JobDriver implements Runnable {
           new AnswerParts(parts.kin(), parts.groups(), Optional.of(ObjectRef.of(version))));
     } catch (MillraceException e) {
       LOG.warn("event=pieces-not-kept job={} reason=\"{}\"", id, e.getMessage());
-      return Optional.empty(); // later jobs compute more, and that is all
+      return Optional.empty(); // later jobs just recompute more
     }
   }
 

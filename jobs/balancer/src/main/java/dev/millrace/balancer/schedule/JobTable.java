@@ -39,16 +39,16 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// The jobs that have not ended, and the workers: which task goes where, and what follows when
-/// workers report, come and go. It takes events and yields [Directive]s. After any event, [#place]
-/// begins what can begin.
+/// The scheduler's state: the unfinished jobs and the workers. It decides which task runs where,
+/// and reacts when workers report, join or leave. It receives events and emits [Directive]s. After
+/// any event, [#place] starts the tasks that can start.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 final class JobTable {
   /// The number of ended jobs whose last progress is remembered.
   private static final int ENDED_JOBS = 1000;
 
-  /// How often the workers are asked how far tasks have come.
+  /// How often the workers are polled for the progress of their tasks.
   private static final long STATUS_NANOS = 100_000_000L;
 
   private final long epoch;
@@ -75,8 +75,8 @@ final class JobTable {
   private boolean inheriting = true;
   private boolean closed;
 
-  /// @param epoch of the balancer; 0 outside a cluster
-  /// @param here the node of the balancer
+  /// @param epoch the balancer's epoch, or 0 on a standalone node
+  /// @param here the node on which the balancer runs
   JobTable(
       long epoch,
       Optional<NodeId> here,
@@ -121,8 +121,8 @@ final class JobTable {
     return jobs.values();
   }
 
-  /// Begins no more tasks. In a cluster the attempts go on, for the next balancer. Elsewhere they
-  /// stop, and are run again after a restart.
+  /// Stops starting tasks. In a cluster, running attempts continue so that the next balancer can
+  /// adopt them. On a standalone node they are cancelled, and rerun after a restart.
   void close(long now) {
     closed = true;
     if (!clustered()) {
@@ -142,7 +142,7 @@ final class JobTable {
     return attempts.refusedReports();
   }
 
-  /// What a job has come to, when it is here or ended lately.
+  /// Returns the progress of a job that is running here or ended recently.
   Optional<JobProgress> progress(JobId id, long now) {
     LiveJob live = jobs.get(id);
     return live == null ? Optional.ofNullable(ended.get(id)) : Optional.of(progress(live, now));
@@ -167,9 +167,9 @@ final class JobTable {
         : progress;
   }
 
-  /// A worker has joined or returned, or its offer has changed.
+  /// Handles a worker that has joined or returned, or whose offer has changed.
   ///
-  /// @param held what it has from before it joined or returned
+  /// @param held the attempts that the worker already had when it joined or returned
   void offered(WorkerOffer offer, List<HeldAttempt> held, long now) {
     pool.offered(offer);
     for (HeldAttempt attempt : held) {
@@ -207,7 +207,8 @@ final class JobTable {
     }
   }
 
-  /// What earlier balancers have left unfinished of a job, if its tasks can be to blame.
+  /// Returns the attempts that earlier balancers left unfinished, if the job's tasks are able to
+  /// crash a worker.
   MissingAttempts missing(Admitted admitted, JobHistory earlier) {
     return new MissingAttempts(
         clustered() && FailureRule.inCluster(admitted).unconfined() ? earlier : JobHistory.NONE);
@@ -218,7 +219,8 @@ final class JobTable {
     return Stream.concat(inherited.pieces(job).stream(), missing.pieces().stream()).toList();
   }
 
-  /// All jobs that go on were added. What workers hold of others is not needed.
+  /// Called once all resumed jobs have been added. Rejects the attempts that workers hold for any
+  /// other job.
   void resumed() {
     inheriting = false;
     inherited
@@ -226,7 +228,7 @@ final class JobTable {
         .forEach(item -> directives.accept(item.refusal()));
   }
 
-  /// Does what follows from a change of a job's `JobRun`.
+  /// Applies the consequences of a change to a job's `JobRun`.
   void changed(LiveJob live, long now) {
     adopt(live, now);
     if (live.run.stopping()) {
@@ -244,7 +246,8 @@ final class JobTable {
     }
   }
 
-  /// Adopts each inherited attempt of the present stage whose piece waits, and refuses the others.
+  /// Adopts each inherited attempt of the current stage whose piece is still waiting, and rejects
+  /// the others.
   private void adopt(LiveJob live, long now) {
     StageRun stage = live.run.stage();
     List<InheritedAttempts.Item> adopted = new ArrayList<>();
@@ -269,7 +272,8 @@ final class JobTable {
         directives.accept(item.refusal());
       }
     }
-    // Only now, because a result can have the waiting pieces cut again.
+    // Report results only after adopting everything, because a result can cause the waiting pieces
+    // to be recut.
     for (InheritedAttempts.Item item : adopted) {
       item.held()
           .result()
@@ -278,7 +282,7 @@ final class JobTable {
     }
   }
 
-  /// Orders the attempts that the workers have room for.
+  /// Starts as many attempts as the workers have capacity for.
   void place(long now) {
     boolean review = reviewDue && pool.size() > 1;
     reviewDue = false;
@@ -320,7 +324,7 @@ final class JobTable {
     return Optional.empty();
   }
 
-  /// Whether it is time to ask the workers for [#read]; then they count as asked.
+  /// Whether it is time to poll the workers and call [#read]. Returning true restarts the interval.
   boolean asksForStatus(long now) {
     boolean due = !attempts.all().isEmpty() && now - statusAsked >= STATUS_NANOS;
     statusAsked = due ? now : statusAsked;
@@ -328,12 +332,12 @@ final class JobTable {
     return due;
   }
 
-  /// Takes note of what the running tasks of a worker have read.
+  /// Records how much a worker's running tasks have read.
   void read(NodeId from, List<TaskStatus> statuses, long now) {
     statuses.forEach(status -> attempts.read(from, status, now));
   }
 
-  /// Takes what a worker reports.
+  /// Processes a worker's report.
   ///
   /// @return the job for which [#changed] must be called, if there is one
   Optional<LiveJob> report(NodeId from, TaskReport report, long now) {
@@ -344,8 +348,8 @@ final class JobTable {
     return attempts.report(from, report, this::learn, now);
   }
 
-  /// Looks after a job between two of its actions: takes the volume map, repeats the tasks whose
-  /// outputs are lost, and does what has waited for the time or the catalog.
+  /// Maintains a job between catalog actions: applies the current volume map, reruns tasks whose
+  /// outputs are lost, and does any work that was waiting for a timer or the catalog.
   void survey(LiveJob live, VolumeLocations locations, long now) {
     live.missing.judge(live.run, now);
     if (live.lease.expired(now)) {
@@ -409,7 +413,8 @@ final class JobTable {
     }
   }
 
-  /// Cuts the rest of a job again, when its finished pieces tell that others would do better.
+  /// Learns the program's cost from a result, and recuts the job's remaining input if different
+  /// piece sizes would be better.
   private void learn(LiveJob live, TaskResult result) {
     OwnedProgram program = OwnedProgram.of(live.job.spec());
     if (result.stage() == 0) {
@@ -433,9 +438,9 @@ final class JobTable {
     live.run.recut(from -> cutter.tail(from.offset(), from.task()));
   }
 
-  /// How inputs are cut for a job.
+  /// Returns the cutter for a job's inputs.
   ///
-  /// @param layout of some of its inputs, as if they were all there are
+  /// @param layout all or some of the job's inputs, treated as if they were the only ones
   PieceCutter cutter(JobId job, Admitted admitted, InputLayout layout) {
     return cutter(
         layout,
@@ -454,13 +459,15 @@ final class JobTable {
         cut, call.split(), Math.max(1, slots), sizes, pool.size() > 1, Packing.inputsPerPiece(job));
   }
 
-  /// What an instruction's start costs is next to nothing, and noise: left alone, the bytes of
-  /// answers that follow the cuts are the same each time.
+  /// Returns the piece sizes for a program. An instruction's startup cost is negligible and mostly
+  /// noise, so it is ignored. This keeps results whose bytes depend on the cuts identical between
+  /// runs.
   PieceSizes sizes(OwnedProgram program) {
     PieceSizes sizes = costs.sizes(program.costName());
     return switch (program.program()) {
       case Program.Instruction _ -> sizes.anyLeast();
-      // Each piece makes a run with most of the keys, and each reducer reads from every run.
+      // Each piece writes a sorted run with most of the keys, and each reducer reads from every
+      // run.
       case Program.Executable command when command.settings().byKey() -> sizes.coarser();
       case Program.Executable _ -> sizes;
     };

@@ -15,7 +15,7 @@ import dev.millrace.program.Combine;
 import dev.millrace.program.Piece;
 import java.util.Optional;
 
-/// An attempt whose end its worker has not reported. Only the [AttemptTable] changes it.
+/// An attempt that its worker hasn't yet reported as ended. Only the [AttemptTable] modifies it.
 final class LiveAttempt {
   final AttemptId id;
   final LiveJob live;
@@ -24,29 +24,30 @@ final class LiveAttempt {
   final WorkerLoad worker;
   final TaskAttempt.Cause cause;
 
-  /// When its order was sent, or decided while it is not sent.
+  /// When the attempt's order was sent, or when it was created if it hasn't been sent yet.
   long startedNanos;
 
   /// Which of the task's tries it is.
   final int tried;
 
-  /// Whether its task is set aside if this worker ends too. A worker has one such attempt at a
-  /// time, so that a task is not blamed for running beside the culprit.
+  /// Whether the task will be set aside if this worker dies too. A worker runs only one such
+  /// attempt at a time, so that a task isn't blamed for running beside the real culprit.
   final boolean onTrial;
 
-  /// What its worker reserves for it, if it runs a command.
+  /// The resources that the worker reserves for the attempt, if it runs a command.
   final Resources demand;
 
-  /// Whether its worker had no room when it was ordered, and has not said since that it computes.
+  /// Whether the worker lacked free resources when the attempt was ordered, and hasn't reported it
+  /// as running since.
   boolean expectedToWait;
 
-  /// Whether its worker has said that it waits for memory or cores.
+  /// Whether the worker has reported that the attempt is waiting for memory or cores.
   boolean waitsForRoom;
 
   /// Whether the attempt has not left its slot.
   boolean inPlace = true;
 
-  /// Whether its task still waits for it.
+  /// Whether the task still needs this attempt's result.
   boolean wanted = true;
 
   /// Whether the attempt was asked to stop.
@@ -97,7 +98,7 @@ final class LiveAttempt {
         error.info());
   }
 
-  /// Why a result can't be that of this attempt.
+  /// Returns the reason why a result is invalid for this attempt, if there is one.
   Optional<String> flaw(TaskResult result) {
     if (!result.id().equals(task) || !result.node().equals(worker.node())) {
       return Optional.of("names another task or node");

@@ -40,7 +40,7 @@ import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.stream.Collectors;
 
-/// A job that this balancer runs. What changes of it is a part of the [JobTable].
+/// A job that is running on this balancer. Its mutable state is part of the [JobTable].
 final class LiveJob {
   /// The job as it was when it began to run here.
   final Job job;
@@ -50,10 +50,10 @@ final class LiveJob {
   final Call call;
   final InputLayout layout;
 
-  /// Text of its program.
+  /// The size of the program's text.
   final long programBytes;
 
-  /// About how much text its inputs' names and labels have.
+  /// The approximate total size of the input names and labels.
   final long nameBytes;
 
   /// When the job began to run here.
@@ -62,7 +62,7 @@ final class LiveJob {
   /// This condition is signalled whenever the job changes.
   final Condition changed;
 
-  /// What its pieces were cut by.
+  /// The sizes that were used to cut the job's pieces.
   PieceSizes sizes;
 
   /// The number of slots for which the job's pieces were cut.
@@ -73,13 +73,13 @@ final class LiveJob {
   final Locality locality = new Locality();
   final TaskPlacement placement = new TaskPlacement(this);
 
-  /// The attempts that the running tasks of the present stage wait for, by task.
+  /// The live attempts of the current stage's running tasks, by task number.
   final Map<Integer, List<LiveAttempt>> attempts = new HashMap<>();
 
-  /// The results that workers keep, in the order in which they are recorded.
+  /// The results that workers must still keep, in the order in which they are recorded.
   final Deque<Won> unreleased = new ArrayDeque<>();
 
-  /// Orders that wait until the catalog has their attempts.
+  /// Orders that are held back until their attempts are saved in the catalog.
   final Map<AttemptId, Directive.Start> unsent = new LinkedHashMap<>();
 
   /// This is set before the job is added to the table.
@@ -100,7 +100,7 @@ final class LiveJob {
   /// Recorded results of stages that have not begun since the node started.
   private final List<TaskResult> recorded;
 
-  /// Whether what the tasks of the latest stage write is the answer.
+  /// Whether the output of the latest stage is the job's result.
   private boolean answers;
 
   /// The results of all pieces, once their reduction has begun.
@@ -109,7 +109,7 @@ final class LiveJob {
   private long seenRevision = -1;
   private long seenRevisionNanos;
 
-  /// @param recorded results of later stages, from before the node started
+  /// @param recorded the results of later stages that were recorded before the node started
   LiveJob(
       Job job,
       JobRun run,
@@ -166,13 +166,14 @@ final class LiveJob {
     return attempts.values().stream().flatMap(List::stream).toList();
   }
 
-  /// The nodes that hold a piece of the present stage. What a later stage reads is its own matter.
+  /// Returns the nodes that store a piece's input. This is empty for later stages, whose tasks
+  /// decide for themselves what to read.
   Set<NodeId> holders(Piece piece) {
     return run.stage().stage() == 0 ? locality.holders(piece) : Set.of();
   }
 
-  /// How many more workers may end with a task. Those that have it now count as ended, unless they
-  /// were silent before they got it.
+  /// How many more workers may die running a task before it is set aside. Workers that are running
+  /// it now count as dead, unless they were already silent when they received it.
   int deathsLeft(int task) {
     int left = run.rule().deaths() - run.stage().history(task).deaths();
     for (LiveAttempt attempt : attemptsOf(task)) {
@@ -181,7 +182,8 @@ final class LiveJob {
     return left;
   }
 
-  /// Whether the answer is complete, but a part of it may be about to be lost.
+  /// Whether the job's result is complete, but part of it is stored only on nodes that may be about
+  /// to be declared lost.
   boolean outputInDoubt(WorkerPool pool, long now) {
     if (!run.publishing() || run.cancelled()) {
       return false;
@@ -192,7 +194,7 @@ final class LiveJob {
             .anyMatch(result -> locality.locations().onlyOn(nodes, result));
   }
 
-  /// What a worker is told of a piece of the present stage.
+  /// Builds the order that tells a worker to run a piece of the current stage.
   TaskOrder order(AttemptId attempt, Piece piece) {
     TaskId task = new TaskId(run.stage().stage(), piece.task());
     if (run.reducing()) {
@@ -252,15 +254,16 @@ final class LiveJob {
     return parts;
   }
 
-  /// Begins the stage whose one task computes the answer from the states of the pieces.
+  /// Starts the reduction stage, whose single task computes the job's result from the states of the
+  /// pieces.
   void beginReduction(List<TaskResult> pieces) {
     reduced = pieces;
     begin(1, true, pieces);
   }
 
-  /// Begins a further stage.
+  /// Starts the next stage.
   ///
-  /// @param parts results of the stage before
+  /// @param parts the results of the previous stage
   void begin(Stage next, List<TaskResult> parts) {
     begin(next.tasks(), next.last(), parts);
   }
@@ -270,7 +273,7 @@ final class LiveJob {
     List<TaskResult> done = recorded.stream().filter(task -> task.stage() == number).toList();
     Set<Integer> finished = done.stream().map(TaskResult::task).collect(Collectors.toSet());
     long total = parts.stream().mapToLong(part -> part.output().sizeBytes()).sum();
-    long share = total / tasks; // for progress alone: what a task reads is its own matter
+    long share = total / tasks; // only used to report progress
     List<Piece> rest = new ArrayList<>();
     for (int task = 0; task < tasks; task++) {
       if (!finished.contains(task)) {
@@ -283,7 +286,7 @@ final class LiveJob {
     run.begin(number, rest, done);
   }
 
-  /// What a finished task wrote, as content that can be opened.
+  /// Describes a finished task's encrypted output as readable content.
   Stored sealed(TaskResult result) {
     return Stored.plain(
         result.output().sizeBytes(),

@@ -51,8 +51,8 @@ import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The jobs that run here: adds the lock, the waiting and the threads to [JobTable]. One virtual
-/// thread for each job does what it needs in the catalog ([JobDriver]); tasks run at the workers.
+/// Runs this balancer's jobs, by adding locking, waiting and threads to [JobTable]. Each job has
+/// one virtual thread for its catalog operations ([JobDriver]), and its tasks run on the workers.
 /// Thread-safe. See decision 34.
 public final class LiveJobs implements AutoCloseable {
   private static final long CANCEL_WAIT_NANOS = 10_000_000_000L;
@@ -87,7 +87,7 @@ public final class LiveJobs implements AutoCloseable {
   @GuardedBy("lock")
   private final JobTable table;
 
-  /// @param epoch of the balancer; 0 outside a cluster
+  /// @param epoch the balancer's epoch, or 0 on a standalone node
   public LiveJobs(Catalog catalog, Workers workers, long epoch, IdSource ids, Clock clock) {
     this.ids = ids;
     this.outputs = new OutputPublisher(catalog, ids);
@@ -110,7 +110,7 @@ public final class LiveJobs implements AutoCloseable {
       WorkerOffer offer = worker.offer();
       apply((jobs, now) -> {
         boolean joins = present.put(offer.node(), worker) == null;
-        // Under the lock, so that no report overtakes the list of what it holds.
+        // Done under the lock, so that no report overtakes the list of held attempts.
         worker.reportTo(report -> report(offer.node(), report));
         jobs.offered(offer, joins ? worker.held() : List.of(), now);
       });
@@ -140,13 +140,13 @@ public final class LiveJobs implements AutoCloseable {
     }
   }
 
-  /// Waits for at most a second until the workers have said what they hold. The jobs that begin
-  /// before [#resumed] adopt it.
+  /// Waits up to a second for the workers to list the attempts that they hold. Jobs that start
+  /// before [#resumed] adopt those attempts.
   public void askWorkers() {
     workers.awaitKnown();
   }
 
-  /// All jobs of earlier balancers that go on have begun.
+  /// Called once all resumable jobs of earlier balancers have been started.
   public void resumed() {
     update(jobs -> jobs.resumed());
   }
@@ -155,7 +155,7 @@ public final class LiveJobs implements AutoCloseable {
     return locked(jobs -> jobs.workerProblems(clock.nanoTime()));
   }
 
-  /// How many reports of workers were not valid, or came too late.
+  /// The number of worker reports that were rejected as invalid or late.
   public long refusedReports() {
     return locked(JobTable::refusedReports) + workers.refusedReports();
   }
@@ -167,7 +167,7 @@ public final class LiveJobs implements AutoCloseable {
     });
   }
 
-  /// Does something with the table under the lock, and then tells the workers what was decided.
+  /// Runs an action on the table under the lock, and then sends the resulting directives.
   private <T> T locked(Function<JobTable, T> step) {
     lock.lock();
     try {
@@ -191,7 +191,7 @@ public final class LiveJobs implements AutoCloseable {
     jobs.place(clock.nanoTime());
   }
 
-  /// A lost worker is told nothing. When it returns, what it still holds is refused.
+  /// Queues a directive, unless the worker is lost. Its attempts are rejected when it returns.
   private void send(Directive directive) {
     Worker worker = present.get(directive.worker());
     if (worker != null) {
@@ -223,9 +223,9 @@ public final class LiveJobs implements AutoCloseable {
     }
   }
 
-  /// Refuses a job that there is no room for.
+  /// Rejects a new job if the balancer is at capacity.
   ///
-  /// @throws MillraceException BUSY, or UNAVAILABLE when the node stops
+  /// @throws MillraceException BUSY, or UNAVAILABLE if the node is stopping
   public void checkRoom() {
     update(jobs -> {
       if (jobs.closed()) {
@@ -236,7 +236,7 @@ public final class LiveJobs implements AutoCloseable {
     });
   }
 
-  /// Refuses a program whose list of `--with` files there is no room for.
+  /// Rejects a program with many `--with` files if the budget for such lists is used up.
   ///
   /// @throws MillraceException BUSY
   public void checkRoomForFiles(Program program) {
@@ -245,19 +245,18 @@ public final class LiveJobs implements AutoCloseable {
     }
   }
 
-  /// Calls [JobTable#recall] under the lock.
   public void recall(OwnedProgram program, List<TaskAttempt> pieces) {
     update(jobs -> jobs.recall(program, pieces));
   }
 
-  /// How inputs are cut for a job.
+  /// Returns the cutter for a job's inputs.
   ///
-  /// @param layout of some of its inputs, as if they were all there are
+  /// @param layout all or some of the job's inputs, treated as if they were the only ones
   public PieceCutter cutter(JobId job, Admitted admitted, InputLayout layout) {
     return locked(jobs -> jobs.cutter(job, admitted, layout));
   }
 
-  /// Begins to run a job that the catalog has just accepted, and of which nothing is done.
+  /// Starts a newly accepted job that has no finished tasks.
   public JobProgress begin(Job job, Admitted admitted) {
     return begin(
         job,
@@ -286,10 +285,10 @@ public final class LiveJobs implements AutoCloseable {
         earlier);
   }
 
-  /// Begins to run a job that the catalog has.
+  /// Starts a job that is recorded in the catalog.
   ///
-  /// @param done tasks that the catalog has for it
-  /// @param rest the other pieces
+  /// @param done the job's recorded tasks
+  /// @param rest the remaining pieces
   public JobProgress begin(Job job, Admitted admitted, List<TaskResult> done, List<Piece> rest) {
     return begin(job, admitted, done, rest, JobHistory.NONE);
   }
@@ -301,10 +300,10 @@ public final class LiveJobs implements AutoCloseable {
     if (withVolunteers) {
       volunteers.refresh();
     }
-    // A recorded reduction may rest on pieces of a volunteer that have to be computed again.
+    // A recorded reduction may depend on a volunteer's pieces that have to be recomputed.
     List<TaskResult> later =
         done.stream().filter(task -> task.stage() > 0 && !withVolunteers).toList();
-    // Above any revision that an earlier balancer gave the job, also when the clock was set back.
+    // Exceeds any revision from an earlier balancer, even if the clock was set back.
     long revision =
         epoch > 0
             ? epoch << REVISION_COUNTER_BITS
@@ -335,8 +334,7 @@ public final class LiveJobs implements AutoCloseable {
               try {
                 driver.run();
               } finally {
-                // An ended thread would keep its job, with all its inputs, for as long as it is
-                // known.
+                // A reference to the ended thread would keep its job and all its inputs in memory.
                 drivers.remove(Thread.currentThread());
               }
             });
@@ -362,7 +360,7 @@ public final class LiveJobs implements AutoCloseable {
     });
   }
 
-  /// A step of [JobRun].
+  /// A state transition applied to a [JobRun].
   interface StateChange {
     void apply(JobRun run, long nowNanos);
   }
@@ -399,8 +397,8 @@ public final class LiveJobs implements AutoCloseable {
     });
   }
 
-  /// Stops a job and waits until it has ended, or ten seconds while the catalog can't be reached.
-  /// Returns nothing for a job that doesn't run here and did not lately.
+  /// Cancels a job and waits for it to end, for up to ten seconds if the catalog is unreachable.
+  /// Returns empty for a job that isn't running here and didn't end here recently.
   public Optional<JobProgress> cancel(JobId id) {
     Optional<LiveJob> found = find(id);
     found.ifPresent(live -> change(live, JobRun::cancel));
@@ -418,13 +416,13 @@ public final class LiveJobs implements AutoCloseable {
     });
   }
 
-  /// The job, if it has ended.
+  /// Returns the job's final record if it has ended.
   Optional<Job> ended(LiveJob live) {
     return locked(_ -> live.run.ended() ? Optional.of(live.run.job()) : Optional.empty());
   }
 
-  /// The recorded results of consecutive tasks of the present stage. Waits for the first one, or
-  /// for the end of the job.
+  /// Returns the recorded results of consecutive tasks of the current stage. Waits until the first
+  /// is recorded or the job ends.
   List<TaskResult> awaitRecorded(LiveJob live, int first, int most, Duration atMost) {
     return locked(jobs -> {
       JobRun run = live.run;
@@ -528,13 +526,13 @@ public final class LiveJobs implements AutoCloseable {
     return locked(_ -> live.run.attempts().unsaved());
   }
 
-  /// Notes that the catalog has what [#unsaved] returned.
+  /// Records that a result of [#unsaved] has been saved in the catalog.
   void saved(LiveJob live, JobHistory change) {
     update(_ -> live.run.attempts().saved(change, clock.nanoTime()));
   }
 
-  /// The running tasks of a job. Waits for its workers. A reader of logs also gets the tasks of an
-  /// ended job that are still stopping.
+  /// Queries the workers for a job's running tasks, and waits for their responses. If logs are
+  /// requested, the tasks of an ended job that are still stopping are included.
   public List<RunningTask> running(JobInfo job, LogRequest logs) {
     boolean stopping =
         logs.maxBytes() > 0
@@ -571,7 +569,7 @@ public final class LiveJobs implements AutoCloseable {
     return locked(jobs -> jobs.all().stream().map(live -> live.job.id()).toList());
   }
 
-  /// Stops all; jobs stay as they are in the catalog.
+  /// Stops scheduling. The jobs remain unchanged in the catalog.
   @Override
   public void close() {
     watch.close();

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 
 /// Which nodes hold the pieces of one job's input. Not thread-safe.
 final class Locality {
-  /// Bytes of the input that follow each other on one volume.
+  /// A range of consecutive input bytes that is stored in one volume.
   private record Stretch(long offset, long end, VolumeId volume) {}
 
   private final NavigableMap<Long, Stretch> stretches = new TreeMap<>();
@@ -34,9 +34,10 @@ final class Locality {
   private final Map<Piece, Set<NodeId>> holders = new HashMap<>();
   private VolumeLocations locations = VolumeLocations.NONE;
 
-  /// Looks where the inputs are. Without this, no node holds any piece.
+  /// Determines which volumes hold the inputs. Until this is called, no node counts as holding any
+  /// piece.
   ///
-  /// @return their volumes
+  /// @return the volumes of the inputs
   Set<VolumeId> locate(InputLayout layout, InputContents contents) {
     for (int input = 0; input < layout.inputs(); input++) {
       if (contents.kept(input).map(Stored::content).orElse(null)
@@ -96,7 +97,8 @@ final class Locality {
     return Set.copyOf(heldBytes.keySet());
   }
 
-  /// Each member of a stripe holds one run of frames of each chunk.
+  /// Adds the bytes that each member of a stripe holds. Each data shard is one contiguous range of
+  /// a chunk's frames.
   private void addShards(
       Stretch stretch, StoragePolicy.Erasure policy, Piece piece, Map<NodeId, Long> heldBytes) {
     List<NodeId> members = locations.members(stretch.volume());

@@ -4,17 +4,18 @@ import dev.millrace.model.JobSpec;
 import dev.millrace.model.Program;
 import dev.millrace.model.TaskLimits;
 
-/// How much one task may write, so that a small input can't fill the disks. Commands have the same
-/// bound in their sandbox, where a task that hits it is tried again with more; what an instruction
-/// writes is the same each time.
+/// Limits how much one task may write, so that a small input can't fill the disks. Commands have
+/// the same limit in their sandbox, and a command that hits it is retried with a higher one. An
+/// instruction writes the same output every time.
 final class OutputBound {
-  /// A task may write at least this many times the bytes that it reads, unless another bound was
-  /// asked for: well compressed text has a fiftieth of its size.
+  /// Unless another limit was requested, a task may write at least this many times as much as it
+  /// reads. Well-compressed text can expand fiftyfold.
   private static final long USUAL_FACTOR = 100;
 
   private OutputBound() {}
 
-  /// @param readBytes by the task, or by all tasks of a later stage, of which one may write most
+  /// @param readBytes the bytes that the task reads. For a later stage, pass the total of all its
+  ///   tasks, because one task may write most of the output
   static long of(JobSpec spec, long readBytes) {
     return switch (spec.program()) {
       case Program.Instruction _ -> ofInstruction(spec.options().limits(), readBytes);

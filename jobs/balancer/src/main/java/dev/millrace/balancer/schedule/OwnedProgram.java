@@ -4,10 +4,11 @@ import dev.millrace.model.JobOwner;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.Program;
 
-/// A program as one account runs it. Costs are learned for each account apart. Otherwise the pieces
-/// and the estimate of a job would show that someone else has run the same program.
+/// A program together with the account that runs it. Costs are learned separately for each account,
+/// because otherwise a job's piece sizes and estimate would reveal that someone else has run the
+/// same program.
 ///
-/// @param owner the id of the account; empty for the home's token
+/// @param owner the account's id, or empty for the home's administrator token
 public record OwnedProgram(String owner, Program program) {
   public static OwnedProgram of(JobSpec spec) {
     return new OwnedProgram(spec.owner().map(JobOwner::id).orElse(""), spec.program());

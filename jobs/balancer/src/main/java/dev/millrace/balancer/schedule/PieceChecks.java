@@ -58,12 +58,12 @@ final class PieceChecks {
     return votes.getOrDefault(task, Set.of());
   }
 
-  /// Keeps a piece from all volunteers.
+  /// Reserves a piece for the cluster's own workers, so that no volunteer gets it.
   void withhold(int task) {
     ownOnly.add(task);
   }
 
-  /// The result as it becomes a part of the answer. Absent when the piece must be computed again.
+  /// Returns the result to accept, with its evidence, or empty if the piece must be computed again.
   Optional<TaskResult> judge(TaskResult result, WorkerOffer worker) {
     Optional<Sha256> digest = result.evidence().map(Evidence::digest);
     if (worker.volunteer().isEmpty()) {
@@ -117,7 +117,8 @@ final class PieceChecks {
     votes.remove(task);
   }
 
-  /// Whether the job's results must be looked at again. Then they count as looked at.
+  /// Whether trust in a volunteer may have changed since the previous call, so that the job's
+  /// results must be reviewed.
   boolean reviewDue() {
     boolean due = use.wanted() && seenRevision != trust.revision();
     seenRevision = trust.revision();

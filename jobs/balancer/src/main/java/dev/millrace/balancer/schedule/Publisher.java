@@ -24,23 +24,23 @@ import java.security.MessageDigest;
 import java.util.List;
 import java.util.Optional;
 
-/// Puts a job's answer together from its finished tasks, without reading or writing its bytes.
-/// Pure.
+/// Assembles a job's result from its finished tasks, without reading or writing the data. Pure.
 final class Publisher {
   private Publisher() {}
 
-  /// How a piece of the job's answer is written.
+  /// Returns the write order for one piece of the job's result.
   static WriteOrder orderOf(Job job, int piece, boolean whole) {
     return order(job, JobVersions.answer(job.id()), piece, whole);
   }
 
-  /// How a task writes what the next stage reads. All such tasks of a stage write one version,
-  /// which has no last piece, so that `catalog rebuild` takes it for one that was never finished.
+  /// Returns the write order for intermediate output that the next stage reads. All tasks of a
+  /// stage write to one version that has no final piece, so `catalog rebuild` treats it as
+  /// unfinished.
   static WriteOrder orderOfStage(Job job, TaskId task) {
     return order(job, JobVersions.ofStage(job.id(), task.stage()), task.task(), false);
   }
 
-  /// Keeps what the first stage of a job wrote, for later jobs.
+  /// Returns the command that stores the first stage's output for reuse by later jobs.
   static CatalogCommand.CommitVersion keep(Job job, List<TaskResult> pieces) {
     return new CatalogCommand.CommitVersion(
         BucketName.PIECES,
@@ -62,9 +62,9 @@ final class Publisher {
         false);
   }
 
-  /// The answer, ready to be published.
+  /// Returns the job's result, ready to be published.
   ///
-  /// @param results of the last stage
+  /// @param results the results of the last stage
   static Stored answer(Job job, Combine combine, List<TaskResult> results) {
     return switch (combine) {
       case Combine.ConcatenateInOrder _, Combine.Stages _ -> concatenation(job, results);
@@ -83,10 +83,11 @@ final class Publisher {
         Optional.of(job.id()));
   }
 
-  /// The etag of a concatenation, whose MD5 is not known: the MD5 of each piece's number, and of
-  /// the ids and lengths of its chunks, then `-` and how many pieces there are. As with S3's
-  /// multipart uploads it is opaque, differs whenever the bytes differ, and its `-` says that it is
-  /// not the MD5 of the content. (Two runs that make the same bytes have different tags.)
+  /// Computes the ETag of a concatenation, whose MD5 is unknown. It is the MD5 of each piece's
+  /// number and its chunks' ids and lengths, followed by `-` and the number of pieces. As with S3
+  /// multipart uploads, the tag is opaque and differs whenever the bytes differ, and the `-` shows
+  /// that it isn't the MD5 of the content. Two runs that produce the same bytes have different
+  /// tags.
   private static String tag(List<TaskResult> results) {
     MessageDigest digest = Digests.md5();
     for (TaskResult result : results) {

@@ -6,13 +6,13 @@ import dev.millrace.model.task.Resources;
 import java.util.List;
 import java.util.Optional;
 
-/// Decides which workers have the memory and the cores for a command. Pure.
+/// Decides which workers have enough free memory and cores for a command. Pure.
 ///
-/// The workers enforce the reservations, because only they know all commands of their machine. This
-/// rule predicts their decisions, so that tasks go where they can begin. When no worker has room,
-/// each takes one task that waits there. That task keeps later ones from using the room that
-/// becomes free, and the other places stay open for work that can run.
-
+/// The workers enforce the reservations, because only they know all the commands on their machine.
+/// This rule predicts their decisions, so that tasks go where they can start. If no worker has
+/// enough free resources, each accepts one task that waits there. That task keeps later ones from
+/// taking resources as they become free, and the worker's other places stay open for work that can
+/// run.
 final class ResourceRule {
   private ResourceRule() {}
 

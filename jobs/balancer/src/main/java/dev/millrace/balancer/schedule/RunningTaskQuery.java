@@ -18,13 +18,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Asks the workers of one job for its running tasks. It is created under the scheduler's lock and
-/// run outside it, so a reader never delays scheduling. See decision 230.
+/// Asks the workers of one job for its running tasks. The query is created under the scheduler's
+/// lock and run outside it, so a reader never delays scheduling. See decision 230.
 final class RunningTaskQuery {
-  /// The log output of one response, which all running tasks share.
+  /// The limit on log output in one response, shared among all running tasks.
   private static final int MAX_LOG_BYTES = (int) (4 * ByteUnits.MIB);
 
-  /// @param known what the balancer itself knows, for a worker that can't be asked
+  /// @param known the balancer's own view of the worker's tasks, used if the worker can't be asked
   private record Target(Worker worker, boolean suspect, List<RunningTask> known) {}
 
   private final JobId job;

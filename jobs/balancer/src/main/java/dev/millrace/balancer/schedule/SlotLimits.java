@@ -6,11 +6,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Which jobs may not begin a task at this moment, because their owner uses all its slots.
+/// Determines which jobs can't start a task right now because their owner is using all of the
+/// account's slots.
 final class SlotLimits {
   private final Collection<LiveJob> jobs;
 
-  /// The running attempts of the accounts that were asked about.
+  /// Caches the number of running attempts of each account that has been checked.
   private final Map<String, Integer> running = new HashMap<>();
 
   SlotLimits(Collection<LiveJob> jobs) {

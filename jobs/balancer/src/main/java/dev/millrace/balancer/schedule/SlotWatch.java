@@ -25,8 +25,8 @@ final class SlotWatch {
     this.clock = clock;
   }
 
-  /// Returns the limit of slots of a job's account, if it has one. While the catalog does not
-  /// answer, the last value holds.
+  /// Returns the slot limit of a job's account, if it has one. While the catalog is unreachable,
+  /// the last known value is used.
   Optional<Integer> of(Job job) {
     return job.spec()
         .owner()

@@ -8,17 +8,18 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Decides which running tasks get a further attempt on another worker. Pure.
+/// Decides which running tasks get an additional (speculative) attempt on another worker. Pure.
 ///
-/// - When all workers of a task are suspect, it gets one at once, even if that has to take turns.
-/// - A straggler gets one when its job has no waiting piece and a slot is free. A straggler has run
-///   for [#STRAGGLER_NANOS], and twice as long as the median of its stage. Such attempts use at
-///   most a tenth of all slots, or one slot.
-/// - An attempt that only stores its output is not a straggler. Its transfers end by themselves
-///   when they make no progress, and a second attempt would send the same bytes over the same
-///   lines.
-/// - While no median is known, an attempt of a volunteer straggles after [#VOLUNTEER_NANOS].
-/// - An attempt that waits for memory or cores straggles too, because another worker may have them.
+/// - If all workers running a task are suspect, the task gets another attempt immediately, even if
+///   that attempt has to share a slot.
+/// - A straggler gets another attempt if its job has no waiting piece and a slot is free. A
+///   straggler has run for [#STRAGGLER_NANOS], and twice as long as the median of its stage. These
+///   attempts use at most a tenth of all slots, or one slot.
+/// - An attempt that is only storing its output isn't a straggler. Its transfers time out if they
+///   make no progress, and a second attempt would send the same bytes over the same network links.
+/// - While no median is known, a volunteer's attempt becomes a straggler after [#VOLUNTEER_NANOS].
+/// - An attempt that is waiting for memory or cores also counts as a straggler, because another
+///   worker may have them.
 /// - A step that has started is never a straggler, because it should run only once.
 final class SpeculativeAttempts {
   static final long STRAGGLER_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -73,7 +74,7 @@ final class SpeculativeAttempts {
                 : attempt.worker.volunteer() && elapsed > VOLUNTEER_NANOS));
   }
 
-  /// How many attempts of the same task are on workers that answer.
+  /// Counts the attempts of the same task that are on responsive workers.
   private static long answering(LiveAttempt attempt) {
     return attempt.live.attemptsOf(attempt.piece.task()).stream()
         .filter(one -> !one.worker.suspect)

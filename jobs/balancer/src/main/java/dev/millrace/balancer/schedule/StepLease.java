@@ -5,8 +5,8 @@ import dev.millrace.model.Step;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// Notices that no client waits for a step any more, for example because its PC has crashed. A
-/// lease lives only in memory, so a new balancer starts it afresh. Not thread-safe.
+/// Detects that no client is waiting for a step any more, for example because the client's PC has
+/// crashed. A lease exists only in memory, so a new balancer restarts it. Not thread-safe.
 final class StepLease {
   /// A caller in the server's own process may ask to wait almost for ever.
   private static final Duration MAX_WAIT = Duration.ofDays(365);

@@ -14,22 +14,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Decides which piece of one job a worker gets. It has no threads and no clock, and is not
+/// Decides which piece of one job a worker gets. It has no threads or clock, and is not
 /// thread-safe.
 ///
-/// A worker gets the first waiting piece that it holds, or that no possible worker holds. If there
-/// is none, it waits for a moment, in which a holder may become free (delay scheduling: Zaharia et
-/// al., 2010). Then it takes pieces that others hold, until it finds one of its own again. So a
-/// worker without any data waits only once.
+/// A worker gets the first waiting piece whose input it stores, or whose input no eligible worker
+/// stores. If there is no such piece, it waits briefly in case a worker that stores the input
+/// becomes free (delay scheduling: Zaharia et al., 2010). It then takes remote pieces until it
+/// finds a local one again, so a worker without any data waits only once.
 ///
-/// A task avoids the workers on which it has failed, as long as there is any other. The whole job
-/// avoids a worker for a while after an attempt was lost there: a worker with a full disk fails
-/// fast, and would otherwise be offered every piece.
+/// A task avoids the workers on which it has failed, as long as there is an alternative. The whole
+/// job avoids a worker for a while after an attempt was lost there, because a worker with a full
+/// disk fails fast and would otherwise be offered every piece.
 final class TaskPlacement {
-  /// How many waiting pieces are searched. These are several runs even of the smallest pieces.
+  /// How many waiting pieces are searched. This spans several 64 MiB runs, even with the smallest
+  /// pieces.
   static final int LOOK_AHEAD = 256;
 
-  /// The longest wait for a slot of a holder.
+  /// The longest wait for a slot on a worker that stores the piece.
   static final long LOCAL_WAIT_NANOS = 500_000_000L;
 
   /// How long a job avoids a worker.
@@ -38,12 +39,12 @@ final class TaskPlacement {
   /// The wait is at most the expected time of the piece, divided by this.
   private static final int WAITS_PER_PIECE = 10;
 
-  /// An attempt to begin.
+  /// A decision to start an attempt of a piece on a worker.
   record Choice(LiveJob live, Piece piece, WorkerLoad worker, TaskAttempt.Cause cause) {}
 
   private final LiveJob live;
 
-  /// Since when each worker has found only pieces that others hold.
+  /// The time since which each worker has found only remote pieces.
   private final Map<NodeId, Long> passedOverNanos = new HashMap<>();
 
   /// When each worker last lost an attempt.
@@ -55,8 +56,8 @@ final class TaskPlacement {
     this.live = live;
   }
 
-  /// The waiting piece that a worker with room should begin now. Its wait begins with the first
-  /// call that finds only pieces of others.
+  /// Chooses the waiting piece that a worker with a free place should start now. The worker's
+  /// locality wait begins with the first call that finds only remote pieces.
   Optional<Choice> choose(WorkerLoad worker, WorkerPool pool, long now) {
     if (live.run.next(now).isEmpty() || !worker.offer.canRun(live.program)) {
       return Optional.empty();
@@ -65,7 +66,7 @@ final class TaskPlacement {
     List<WorkerLoad> capable = pool.capable(live.program);
     List<WorkerLoad> usual =
         ResourceRule.eligible(live, preferred(capable, RetryHistory.NONE, now));
-    // Pieces before one that has begun can't be cut again, so a probe runs in order.
+    // Pieces before a started one can't be recut, so a probe runs in order.
     int left = live.sizes.probe() && !stage.measured() ? 1 : LOOK_AHEAD;
     Piece remote = null;
     for (Iterator<Piece> pieces = stage.waiting().iterator(); left > 0 && pieces.hasNext(); ) {
@@ -127,8 +128,9 @@ final class TaskPlacement {
     return others.isEmpty() ? workers : others;
   }
 
-  /// The workers that may end with a task. Its last chance is not beside another one's, and if
-  /// possible not beside the balancer.
+  /// Returns the workers on which it is acceptable to run a task that may crash them. A task's last
+  /// chance never shares a worker with another task's last chance, and avoids the balancer's node
+  /// if possible.
   private List<WorkerLoad> riskable(Piece piece, List<WorkerLoad> workers, WorkerPool pool) {
     int deathsLeft = live.deathsLeft(piece.task());
     return deathsLeft > 1
@@ -143,10 +145,10 @@ final class TaskPlacement {
     return now - passedOverNanos.computeIfAbsent(worker.node(), _ -> now) >= waitNanos;
   }
 
-  /// The worker for a further attempt of a running task: one with a free slot before others, and
-  /// then a holder before others. It is never a volunteer.
+  /// Chooses the worker for an additional attempt of a running task, preferring first a free slot
+  /// and then local input. It is never a volunteer.
   ///
-  /// @param withRoom the least loaded first
+  /// @param withRoom the workers with a free place, least loaded first
   Optional<WorkerLoad> another(Piece piece, List<WorkerLoad> withRoom, WorkerPool pool) {
     Set<NodeId> excluded = new HashSet<>(live.run.stage().history(piece.task()).failedOn());
     live.attemptsOf(piece.task()).forEach(attempt -> excluded.add(attempt.worker.node()));
@@ -162,17 +164,17 @@ final class TaskPlacement {
                 .thenComparing(worker -> live.holders(piece).contains(worker.node())));
   }
 
-  /// A worker has begun a piece that it holds.
+  /// Resets a worker's locality wait after it has started a local piece.
   void foundLocal(NodeId node) {
     passedOverNanos.remove(node);
   }
 
-  /// A worker has lost an attempt.
+  /// Makes the job avoid a worker that has just lost an attempt.
   void avoid(NodeId node, long now) {
     lostNanos.put(node, now);
   }
 
-  /// The time until the next wait of a worker ends, but at most `mostNanos`.
+  /// Returns the time until the next worker's locality wait ends, capped at `mostNanos`.
   long nanosToNextLook(long now, long mostNanos) {
     long least = mostNanos;
     for (long since : passedOverNanos.values()) {

@@ -36,8 +36,8 @@ final class VolumeLocations {
             .collect(Collectors.toSet());
   }
 
-  /// This map with rows that were just read. Only these can count as lost, because a volume may
-  /// have come back since an older row was read.
+  /// Returns this map updated with freshly read rows. Only those rows can count as lost, because a
+  /// volume may have come back since an older row was read.
   VolumeLocations with(Collection<Volume> read) {
     return new VolumeLocations(rows, read);
   }

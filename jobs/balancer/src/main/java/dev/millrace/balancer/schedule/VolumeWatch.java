@@ -24,11 +24,11 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the volume map for all jobs while any runs. Thread-safe.
+/// Keeps the balancer's copy of the volume map up to date while jobs are running. Thread-safe.
 ///
-/// About once per second it reads the pages with the volumes that jobs depend on, the new volumes,
-/// and one further page in turn. So the loss of an output is noticed at once, however large the map
-/// is. The other rows only guide the placement of tasks, and may be older.
+/// About once per second it reads the pages containing the volumes that jobs depend on, the new
+/// volumes, and one more page in rotation. A lost output is therefore noticed promptly, however
+/// large the map is. The other rows only guide task placement, and may be stale.
 final class VolumeWatch {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeWatch.class);
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -46,7 +46,7 @@ final class VolumeWatch {
   @GuardedBy("reading")
   private Optional<VolumeId> cursor = Optional.empty();
 
-  /// @param outputs gives the volumes with the outputs of finished tasks
+  /// @param outputs supplies the volumes that hold the outputs of finished tasks
   VolumeWatch(Catalog catalog, Clock clock, Supplier<Set<VolumeId>> outputs) {
     this.outputs = outputs;
     this.catalog = catalog;
@@ -54,9 +54,9 @@ final class VolumeWatch {
     this.askedNanos = new AtomicLong(clock.nanoTime() - FRESH_NANOS);
   }
 
-  /// The map, or the previous one when the catalog doesn't answer.
+  /// Returns the volume map, or the previous one if the catalog doesn't respond.
   ///
-  /// @param needed volumes for which even a fresh map is read again if it lacks them
+  /// @param needed volumes that force a refresh if the map lacks them, even if it is recent
   VolumeLocations read(Collection<VolumeId> needed) {
     long now = clock.nanoTime();
     long asked = askedNanos.get();

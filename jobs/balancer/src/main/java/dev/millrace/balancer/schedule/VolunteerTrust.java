@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/// What a balancer knows of the volunteers: the reputations in the catalog, and its own verdicts
-/// that are not stored yet. A volunteer that it does not know gets no task. Not thread-safe.
+/// The balancer's view of volunteers' reputations: those in the catalog, plus its own verdicts that
+/// aren't saved yet. An unknown volunteer gets no tasks. Not thread-safe.
 final class VolunteerTrust {
   /// One in this many pieces of a trusted volunteer is checked.
   static final int SAMPLE = 10;
@@ -37,7 +37,7 @@ final class VolunteerTrust {
     return reputations.getOrDefault(volunteer, Reputation.NEW).trusted();
   }
 
-  /// Whether a result depends only on the word of a volunteer that is not accepted any more.
+  /// Whether a result is unchecked and comes from a volunteer that is no longer accepted.
   boolean doubts(TaskResult result) {
     return result
         .evidence()
@@ -47,7 +47,7 @@ final class VolunteerTrust {
         .isPresent();
   }
 
-  /// Draws whether a piece of a trusted volunteer is checked.
+  /// Decides at random whether a trusted volunteer's piece is checked.
   boolean drawsCheck() {
     return Math.floorMod(random.nextLong(), SAMPLE) == 0;
   }
@@ -71,7 +71,8 @@ final class VolunteerTrust {
     return List.copyOf(unsaved);
   }
 
-  /// The first `count` of [#unsaved] are a part of these reputations.
+  /// Replaces the reputations with the stored ones, which now include the first `count` verdicts of
+  /// [#unsaved].
   void saved(int count, Map<VolunteerId, Reputation> stored) {
     unsaved.subList(0, count).clear();
     reputations.clear();

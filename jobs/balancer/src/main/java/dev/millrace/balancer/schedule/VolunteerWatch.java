@@ -14,12 +14,13 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a [VolunteerTrust] and the catalog equal while jobs with volunteers run. Thread-safe.
+/// Synchronizes a [VolunteerTrust] with the catalog while jobs with volunteers are running.
+/// Thread-safe.
 public final class VolunteerWatch {
   private static final Logger LOG = LoggerFactory.getLogger(VolunteerWatch.class);
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// Runs a step under the lock of the trust.
+  /// Runs an action under the lock that guards the `VolunteerTrust`.
   interface Guard {
     <T> T locked(Function<VolunteerTrust, T> step);
   }
@@ -51,7 +52,7 @@ public final class VolunteerWatch {
     }
   }
 
-  /// Stores the verdicts and reads the reputations, if the catalog answers.
+  /// Saves the verdicts and reloads the reputations, ignoring catalog errors.
   void refresh() {
     try {
       exchange();
@@ -60,8 +61,8 @@ public final class VolunteerWatch {
     }
   }
 
-  /// Stores all verdicts, or throws. This comes before the results that they rest on are stored, so
-  /// that the next balancer knows of every volunteer that was wrong.
+  /// Saves all verdicts, or throws. Call this before recording the results that the verdicts are
+  /// based on, so that the next balancer knows about every volunteer that was wrong.
   void saveVerdicts() {
     if (!guard.locked(VolunteerTrust::unsaved).isEmpty()) {
       exchange();

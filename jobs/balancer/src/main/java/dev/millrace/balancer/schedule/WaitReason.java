@@ -8,11 +8,11 @@ import dev.millrace.program.Piece;
 import java.util.List;
 import java.util.Optional;
 
-/// Says in one sentence why nothing of a job is being computed. Pure.
+/// Explains in one sentence why none of a job's tasks is running. Pure.
 final class WaitReason {
   private WaitReason() {}
 
-  /// Says why a job waits, if it does.
+  /// Returns the reason, or empty if the job isn't waiting.
   static Optional<String> of(LiveJob live, WorkerPool pool, long now) {
     if (live.outputInDoubt(pool, now)) {
       return Optional.of("part of its result is stored only on nodes that are not responding");

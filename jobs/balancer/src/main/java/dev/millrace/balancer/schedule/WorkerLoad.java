@@ -50,12 +50,13 @@ final class WorkerLoad {
     return takenPlaces < offer.slots() && placeFree();
   }
 
-  /// Whether at most the places are left that [FairShare] keeps for young, small jobs.
+  /// Whether the only places left, if any, are those that [FairShare] reserves for small, recently
+  /// started jobs.
   boolean onlyKeptLeft() {
     return !slotFree() && takenPlaces >= offer.places() - offer.slots();
   }
 
-  /// The claims of its commands, as far as the balancer can know them.
+  /// The resource claims of the worker's commands, as far as the balancer knows them.
   List<ResourceClaim> claims() {
     List<ResourceClaim> claims = new ArrayList<>();
     for (LiveAttempt attempt : commands) {

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 
 /// The workers of a balancer. Not thread-safe. Times are nanoseconds of one monotonic clock.
 final class WorkerPool {
-  /// The time after the loss of a node within which the volume map says what was lost with it.
+  /// How long after a node is lost the volume map may take to show which volumes were lost with it.
   static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /// Keeps the lease request, which carries the problems to the leader, small.
@@ -42,7 +42,7 @@ final class WorkerPool {
     return here;
   }
 
-  /// Adds a worker, or takes its new offer.
+  /// Adds a worker, or updates its offer.
   void offered(WorkerOffer offer) {
     lostNanos.remove(offer.node());
     workers.computeIfAbsent(offer.node(), _ -> new WorkerLoad(offer)).offer = offer;
@@ -87,10 +87,10 @@ final class WorkerPool {
     return usable(worker -> worker.offer.canRun(program));
   }
 
-  /// Names the workers that can run a job, when some usable ones can and others can't.
+  /// Describes which workers can run a job, if only some of the usable ones can.
   Optional<String> restriction(JobProgram program) {
     List<NodeId> able = capable(program).stream().map(WorkerLoad::node).toList();
-    // A foreign worker has only its own program, which is not worth saying.
+    // A foreign worker runs only its own program, so it isn't counted as unable.
     int all = usable(worker -> !worker.offer.foreign() || worker.offer.canRun(program)).size();
     return able.isEmpty() || able.size() == all
         ? Optional.empty()

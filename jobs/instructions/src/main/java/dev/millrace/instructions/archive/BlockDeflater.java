@@ -11,17 +11,17 @@ import java.io.OutputStream;
 import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 
-/// Deflates segments so that the outputs for one file can be joined to one stream of RFC 1951. Not
-/// thread-safe.
+/// Deflates segments in such a way that the outputs for one file can be concatenated into a single
+/// RFC 1951 stream. Not thread-safe.
 ///
-/// As in pigz, a file is deflated in blocks. Each ends on a whole byte, and has the bytes before it
-/// as its dictionary. A block belongs to the segment in which it begins, so the archive does not
-/// depend on how the input was cut.
+/// As in pigz, a file is deflated in blocks. Each block ends on a byte boundary and uses the
+/// preceding bytes as its dictionary. A block belongs to the segment in which it begins, so the
+/// archive does not depend on how the input was split.
 final class BlockDeflater implements AutoCloseable {
   private static final int BLOCK_BYTES = (int) (512 * ByteUnits.KIB);
   private static final int WINDOW_BYTES = (int) (32 * ByteUnits.KIB);
 
-  /// A smaller block is deflated sooner than it is probed.
+  /// Smaller blocks are not probed for compressibility, because simply deflating them is faster.
   private static final int MIN_PROBED_BYTES = (int) (32 * ByteUnits.KIB);
 
   private final PieceInput input;
@@ -31,7 +31,7 @@ final class BlockDeflater implements AutoCloseable {
   private final Deflater storing = new Deflater(Deflater.NO_COMPRESSION, true);
   private final ZstdCompressCtx probe = new ZstdCompressCtx().setLevel(1);
 
-  /// The window, and then the block.
+  /// Holds the dictionary window followed by the current block.
   private final byte[] plain;
 
   private final byte[] packed = new byte[(int) Zstd.compressBound(BLOCK_BYTES)];
@@ -90,8 +90,9 @@ final class BlockDeflater implements AutoCloseable {
     return deflater.getBytesWritten();
   }
 
-  /// Deflating photos and videos is as slow as deflating text, and gains nothing. Zstandard finds
-  /// that out in a small part of the time. For most other data the block's beginning decides.
+  /// Estimates whether the block is worth compressing. Deflating photos and videos is as slow as
+  /// deflating text and gains nothing, which a Zstandard probe detects in a fraction of the time.
+  /// For most other data, probing the beginning of the block is enough.
   private boolean shrinks(int length) {
     return length < MIN_PROBED_BYTES
         || gainsOnePercent(MIN_PROBED_BYTES / 8)

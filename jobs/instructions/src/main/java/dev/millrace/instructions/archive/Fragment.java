@@ -6,12 +6,12 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 
-/// Consecutive deflated blocks of one member of a ZIP archive.
+/// Describes a run of consecutive deflated blocks from one member of a ZIP archive.
 ///
-/// @param dosTime the member's time by the clock of the worker that read it. It travels along, so
-///   that both headers of the member agree
-/// @param first whether it begins the member
-/// @param crc of its `plainBytes`
+/// @param dosTime the member's modification time in the time zone of the worker that read it. It is
+///   passed on to the next stage so that the member's two headers agree
+/// @param first whether this fragment begins the member
+/// @param crc the CRC-32 of the fragment's uncompressed bytes
 record Fragment(
     Member member, int dosTime, boolean first, int crc, long plainBytes, long deflatedBytes) {
   static Fragment readFrom(DataInput in) throws IOException {

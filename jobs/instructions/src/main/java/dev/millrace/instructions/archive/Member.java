@@ -17,10 +17,11 @@ record Member(String name, int mode, long modifiedSeconds, long sizeBytes) {
   private static final int FOLDER = 0040000;
   private static final int LINK = 0120000;
 
-  /// No system can make a link to a longer path, so such a link is packed as a file.
+  /// The maximum length of a link target. No system can create a link to a longer path, so such a
+  /// link is archived as a regular file.
   private static final int LINK_BYTES = 4096;
 
-  /// The input that a segment is a part of.
+  /// Returns the archive member for the input that contains the segment.
   static Member of(PieceInput input, Segment segment) {
     FileAttributes file = input.attributes(segment);
     long sizeBytes = input.inputBytes(segment);

@@ -83,7 +83,8 @@ record TarCall(int level) implements Call {
     entry.setSize(member.link() ? 0 : member.sizeBytes());
     entry.setLinkName(linkTarget);
     var header = new ByteArrayOutputStream();
-    // It passes each whole record on at once. Closing it would demand the file's bytes.
+    // This stream passes each complete record on immediately. It is not closed, because closing
+    // would fail without the file's contents.
     var tar = new TarArchiveOutputStream(header, RECORD_BYTES, UTF_8.name());
     tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
     tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);

@@ -65,7 +65,8 @@ record ZipAssembly(int tasks) implements Stage {
     output.write(ZipRecords.end(count, offset, directoryBytes));
   }
 
-  /// Joins the first fragment of a member with those that begin the parts after it.
+  /// Combines a member's first fragment with its continuations in later parts, to obtain the CRC
+  /// and sizes of the whole member.
   private static Fragment whole(Fragment first, StageInput input, int part) throws IOException {
     Fragment joined = first;
     for (int next = part + 1; !joined.whole(); next++) {

@@ -34,12 +34,12 @@ final class ZipRecords {
   private static final int DOS_FOLDER = 0x10;
   private static final int DOS_FIRST_YEAR = 1980;
 
-  /// In a field of their width, these say that the value is in a ZIP64 record.
+  /// These values in a 32-bit or 16-bit field mean that the real value is in a ZIP64 record.
   private static final long MAX_32 = 0xffffffffL;
 
   private static final long MAX_16 = 0xffff;
 
-  /// No record has this many bytes besides a name.
+  /// An upper bound on the size of any record, excluding its name.
   private static final int FIXED_BYTES = 128;
 
   private ZipRecords() {}
@@ -54,7 +54,7 @@ final class ZipRecords {
         header.putShort((short) name.length).putShort((short) extra.length).put(name).put(extra));
   }
 
-  /// @param offset of the local header
+  /// @param offset the position of the member's local header in the archive
   static byte[] centralHeader(Fragment file, long offset) {
     Member member = file.member();
     byte[] name = member.name().getBytes(UTF_8);
@@ -69,7 +69,7 @@ final class ZipRecords {
     return bytes(header.putInt((int) (zip64 ? MAX_32 : offset)).put(name).put(extra));
   }
 
-  /// What follows a central directory of `count` headers.
+  /// Returns the end records that follow a central directory of `count` headers.
   static byte[] end(long count, long offset, long sizeBytes) {
     ByteBuffer end = buffer(0);
     if (count >= MAX_16 || offset + sizeBytes >= MAX_32) {
@@ -84,7 +84,8 @@ final class ZipRecords {
     return bytes(end.putShort((short) 0));
   }
 
-  /// A date and a time of MS-DOS. It has no zone, and Windows shows it as it is, so it is local.
+  /// Converts a timestamp to an MS-DOS date and time. That format has no time zone and Windows
+  /// displays it unchanged, so local time is used.
   static int dosTime(long seconds) {
     ZonedDateTime time =
         Instant.ofEpochSecond(Math.clamp(seconds, 0, MAX_32)).atZone(ZoneId.systemDefault());

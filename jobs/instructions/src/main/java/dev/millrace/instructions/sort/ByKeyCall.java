@@ -57,8 +57,8 @@ record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reduce
               sort.write(entries, run);
               return run.finish();
             });
-    // A 0.5 worker ignores this counter, and must arrive at the same ranges for a default
-    // separator.
+    // A 0.5 worker ignores this counter. It is not set for the default separator, so that workers
+    // of both releases compute the same ranges.
     if (!chosenSeparator.isEmpty() && survey.allSeparated()) {
       context.add(ALL_SEPARATED, 1);
     }

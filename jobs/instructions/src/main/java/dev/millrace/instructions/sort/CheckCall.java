@@ -17,12 +17,13 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// `sort -c`: checks whether one input is sorted. The answer is empty. If the input is not sorted,
-/// the job fails and names the first line that is out of order, like the tool.
+/// Implements `sort -c`, which checks whether one input is sorted and produces no output. If the
+/// input is not sorted, the job fails and reports the first line that is out of order, as the
+/// standard tool does.
 ///
-/// The task of a piece also reads the last line before the piece, so the tasks do not depend on
-/// each other. Its state has the number of lines that it checked, and the line that is out of
-/// order:
+/// Each task also reads the last line before its piece, so that tasks are independent of each
+/// other. A task's state contains the number of lines that it checked, and the line that is out of
+/// order, if any:
 ///
 /// ```
 /// lines (8)  whether the last is out of order (1)  its text

@@ -9,39 +9,41 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// Writes a run in which equal lines are stored once, after their number. Belongs to one task.
+/// Writes a sorted run in which adjacent equal lines are stored once, prefixed by a repeat count.
+/// Used by a single task.
 ///
 /// ```
 /// 1nnnnnnn 1nnnnnnn  text  line feed
 /// ```
 ///
-/// The number has no byte that looks like a line feed, so such a run is searched and merged like
-/// any other. The same text may follow again.
+/// Neither byte of the count can look like a line feed, so such a run can be searched and merged
+/// like any other. Consecutive counted lines may still have the same text.
 final class CountedLines implements LineSink {
   static final int COUNT_BYTES = 2;
 
   /// The order of plain lines, which is that of `LC_ALL=C sort`.
   static final LineOrder TEXT_ORDER = order(0);
 
-  /// The order of counted lines, which ignores their numbers.
+  /// The order of counted lines, which ignores their repeat counts.
   static final LineOrder ORDER = order(COUNT_BYTES);
 
   private static final int DIGIT_BITS = 7;
   private static final int MARK = 1 << DIGIT_BITS;
 
-  /// The most text that repeated lines have together. This also bounds their number.
+  /// The maximum total size of the repeated lines that one counted line represents. This also
+  /// bounds the repeat count.
   private static final int MAX_REPEATED_BYTES = MARK * MARK - 1;
 
   private final RunWriter writer;
   private final SeparatorSurvey survey;
 
-  /// The last line, with room for its number.
+  /// The most recent line, preceded by space for its repeat count.
   private byte[] held = new byte[COUNT_BYTES];
 
   private int length;
   private int count;
 
-  /// @param writer with [#ORDER]
+  /// @param writer a writer that uses [#ORDER]
   CountedLines(RunWriter writer, SeparatorSurvey survey) {
     this.survey = survey;
     this.writer = writer;
@@ -83,7 +85,7 @@ final class CountedLines implements LineSink {
     return writer.finish(SortedPart.ALONE, held, 0);
   }
 
-  /// The number of the counted line at `start`.
+  /// Returns the repeat count of the counted line at `start`.
   static int count(byte[] bytes, int start) {
     return ((bytes[start] & (MARK - 1)) << DIGIT_BITS) | (bytes[start + 1] & (MARK - 1));
   }
@@ -93,11 +95,12 @@ final class CountedLines implements LineSink {
     return count(bytes, start) * (end - start - COUNT_BYTES);
   }
 
-  /// Returns a place in the order, at or before `line`, that divides the lines of no key.
+  /// Returns a range boundary at or before `line` that does not separate lines with the same key.
   ///
-  /// All lines that begin with `a,` are adjacent, so the result ends before the separator. A line
-  /// `a` has the same key, but `a b,` sorts between the two. If there may be such lines without a
-  /// separator, the result therefore also ends before any lower byte.
+  /// All lines that begin with `a,` are adjacent, so the boundary is normally the text before the
+  /// separator. A line `a` without a separator has the same key, but `a b,` sorts between the two.
+  /// If such lines may exist, the boundary is therefore also truncated before any byte that is
+  /// lower than the separator.
   static LinePrefix keyStart(LinePrefix line, byte separator, boolean allSeparated) {
     byte[] text = text(line);
     int end = 0;

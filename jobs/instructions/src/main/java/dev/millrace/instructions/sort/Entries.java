@@ -4,9 +4,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/// The entries by which a block of lines is sorted. An entry has a word of its line and the start
-/// of the line. The lines are at the beginning of an array and the entries at its end, in reverse
-/// order.
+/// The array of entries that is sorted in place of a block's lines. Each entry holds a 64-bit sort
+/// word and the start offset of its line. Lines and entries share one byte array: the lines are at
+/// its beginning, and the entries grow backwards from its end.
 ///
 /// ```
 /// memory   line line line … │ free │ … entry 2  entry 1  entry 0 │ spare
@@ -45,7 +45,7 @@ final class Entries {
     count = 0;
   }
 
-  /// The number of bytes before the entries that remain when one more entry is added.
+  /// Returns how many bytes would remain for lines if one more entry were added.
   int roomWithOneMore() {
     return last - count * BYTES;
   }

@@ -32,17 +32,18 @@ final class EntrySort {
   private static final int DIGITS = 256;
   private static final int DIGIT_MASK = DIGITS - 1;
 
-  /// The word is the start of the line, so no two words are equal.
+  /// A special position at which an entry's word is its line's start offset. No two such words are
+  /// equal, and they sort in input order.
   private static final int INPUT_ORDER = LineOrder.END - 1;
 
-  /// The start of an entry whose line is omitted.
+  /// The start offset that marks an entry whose line is omitted.
   static final int LEFT_OUT = -1;
 
   private final Entries entries;
   private final LineOrder order;
   private final TaskContext context;
 
-  /// @param entries with the first word of each line
+  /// @param entries the entries to sort, each initialized with the first word of its line
   EntrySort(Entries entries, LineOrder order, TaskContext context) {
     this.entries = entries;
     this.order = order;
@@ -71,14 +72,15 @@ final class EntrySort {
     }
   }
 
-  /// The rest of the group that [#sort] was called for. Each step sorts the smaller parts and
-  /// leaves the largest.
+  /// The part of a range that [#sort] still has to sort. Each step sorts the smaller partitions
+  /// recursively and leaves the largest here.
   private static final class Group {
     private int from;
     private int to;
     private int position;
 
-    /// How often the group can still be partitioned; at first twice the logarithm of its size.
+    /// The number of quicksort partitioning steps left before falling back to radix sort. It starts
+    /// at twice the logarithm of the group's size.
     private int parts;
 
     Group(int from, int to, int position) {
@@ -115,7 +117,7 @@ final class EntrySort {
     }
   }
 
-  /// Continues with the runs of equal words of a small sorted group.
+  /// Sorts each run of equal words in a small, sorted group by the following words.
   private void sortEqual(Group group) {
     int from = group.from;
     while (from < group.to) {
@@ -153,9 +155,9 @@ final class EntrySort {
     }
   }
 
-  /// Gives entries that agree in all words up to `position` their next word that can differ.
+  /// Loads the next word that can differ into entries that agree in all words up to `position`.
   ///
-  /// @return its position; [LineOrder#END] when nothing is left to sort
+  /// @return that word's position, or [LineOrder#END] if nothing is left to sort
   private int nextPosition(int from, int to, int position) {
     Check.that(position != INPUT_ORDER, "two lines begin at %d", entries.start(from));
     int next = order.next(position, entries.word(from));
@@ -222,7 +224,7 @@ final class EntrySort {
     return first;
   }
 
-  /// Treats lines that agree in all words as the order defines.
+  /// Applies the order's tie rule to lines that agree in all words.
   private int settle(int from, int to) {
     switch (order.ties()) {
       case SAME -> {}
@@ -244,12 +246,12 @@ final class EntrySort {
     return LineOrder.END;
   }
 
-  /// Partitions a group around a word.
+  /// Partitions a group three ways around a pivot word.
   private void part(Group group) {
     group.parts--;
     long pivot = pivot(group.from, group.to);
-    int less = group.from; // the end of the smaller ones
-    int greater = group.to; // the start of the greater ones
+    int less = group.from; // the end of the entries below the pivot
+    int greater = group.to; // the start of the entries above the pivot
     for (int i = group.from; i < greater; ) {
       long word = entries.word(i);
       if (word < pivot) {
@@ -331,7 +333,7 @@ final class EntrySort {
     return bounds[digit + 1] - bounds[digit];
   }
 
-  /// @return the start of each digit's entries, and at last the end of all entries
+  /// @return the start index of each digit's entries, followed by the end of all entries
   private int[] distribute(int from, int to, int shift) {
     int[] bounds = new int[DIGITS + 1];
     for (int i = from; i < to; i++) {
@@ -360,7 +362,8 @@ final class EntrySort {
     return bounds;
   }
 
-  /// One digit of a word. Digits have the order of the words, which are signed.
+  /// Extracts one radix digit from a word. The sign bit is flipped so that digits sort like the
+  /// signed words.
   private static int digit(long word, int shift) {
     return (int) ((word ^ Long.MIN_VALUE) >>> shift) & DIGIT_MASK;
   }

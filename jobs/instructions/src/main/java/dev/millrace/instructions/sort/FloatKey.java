@@ -1,14 +1,14 @@
 package dev.millrace.instructions.sort;
 
-/// The number at the beginning of a part of the line, as `sort -g` reads it. The syntax is that of
-/// C's `strtold`. The number is rounded to the 64 bits of precision that a `long double` has on x86
-/// ([LongDouble]). Text that is not a number comes first, then NaNs, then numbers from minus to
-/// plus infinity.
+/// The sort key for `sort -g`: the floating-point number at the beginning of a key range. The
+/// syntax is that of C's `strtold`, and the number is rounded to the 64 bits of precision of an x86
+/// `long double` ([LongDouble]). Text that is not a number sorts first, then NaNs, then numbers
+/// from minus to plus infinity.
 ///
-/// Two cases can differ from `sort -g`: processors with another `long double`, and the order of
-/// equal NaNs, because `sort -g` also compares unused bytes next to them.
+/// The order can differ from `sort -g` in two cases: on processors with a different `long double`,
+/// and among equal NaNs, because `sort -g` also compares their padding bytes.
 ///
-/// The key has two words: the upper 63 bits of the number's place, then the lower bits.
+/// The key has two words: the upper 63 bits of the number's rank, then the lower bits.
 record FloatKey(LineEnds ends, KeyRange range) implements SortKey {
   private LongDouble.Place place(byte[] bytes, int start) {
     int end = ends.next(bytes, start);

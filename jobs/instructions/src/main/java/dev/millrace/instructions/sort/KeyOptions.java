@@ -1,6 +1,6 @@
 package dev.millrace.instructions.sort;
 
-/// The letters that define how a key is compared: `b` and those in [#LETTERS].
+/// The modifier letters that define how a key is compared: `b` and those in [#LETTERS].
 ///
 /// @param firstBlanks whether leading blanks are skipped to find the key's start
 /// @param lastBlanks whether leading blanks are skipped to find its end
@@ -19,7 +19,7 @@ record KeyOptions(boolean firstBlanks, boolean lastBlanks, String letters) {
     return new KeyOptions(firstBlanks, true, letters);
   }
 
-  /// These options and one of [#LETTERS].
+  /// Returns these options with one of [#LETTERS] added.
   KeyOptions with(char letter) {
     return new KeyOptions(firstBlanks, lastBlanks, has(letter) ? letters : letters + letter);
   }
@@ -32,7 +32,7 @@ record KeyOptions(boolean firstBlanks, boolean lastBlanks, String letters) {
     return has('r');
   }
 
-  /// Whether there are no letters. The key then has the options that are given for all keys.
+  /// Whether no modifiers were given, in which case the key inherits the global options.
   boolean none() {
     return equals(NONE);
   }
@@ -42,7 +42,7 @@ record KeyOptions(boolean firstBlanks, boolean lastBlanks, String letters) {
     return !firstBlanks && !lastBlanks && letters.replace("r", "").isEmpty();
   }
 
-  /// The letters that exclude each other; empty when there are none.
+  /// Returns the letters that conflict with each other, or an empty string if there is no conflict.
   String conflict() {
     StringBuilder kinds = new StringBuilder();
     for (char letter : new char[] {'d', 'g', 'h', 'i', 'n'}) {

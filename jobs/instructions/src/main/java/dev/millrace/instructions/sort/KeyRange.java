@@ -23,10 +23,10 @@ record KeyRange(
     int lastBytes,
     boolean skipFirstBlanks,
     boolean skipLastBlanks) {
-  /// There is no last field.
+  /// The value of `lastField` for a key that extends to the end of the line.
   static final int LINE_END = Integer.MAX_VALUE;
 
-  /// Fields are separated by blanks.
+  /// The value of `separator` when fields are separated by blanks.
   static final int BLANKS = -1;
 
   /// Whether a byte is a blank. In lines that end with a NUL, a line feed is a blank, too.

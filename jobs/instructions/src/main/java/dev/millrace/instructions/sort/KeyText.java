@@ -2,17 +2,18 @@ package dev.millrace.instructions.sort;
 
 import java.util.Optional;
 
-/// Reads a key as the user writes it: `POS1[,POS2]`, where a position is `FIELD[.BYTE][LETTERS]`.
+/// Parses the argument of `-k`, which has the form `POS1[,POS2]`, where a position is
+/// `FIELD[.BYTE][LETTERS]`.
 final class KeyText {
-  /// Larger numbers mean the same, because no line is that long.
+  /// Larger numbers are clamped to this value, because no line is that long.
   private static final int MAX_NUMBER = 1_000_000_000;
 
-  /// A key that was read.
+  /// A parsed key definition.
   ///
-  /// @param firstField from 0
-  /// @param firstByte from 0
-  /// @param lastField from 0; [KeyRange#LINE_END] for none
-  /// @param lastBytes of the last field, 0 for all
+  /// @param firstField zero-based
+  /// @param firstByte zero-based
+  /// @param lastField zero-based; [KeyRange#LINE_END] if none was given
+  /// @param lastBytes how many bytes of the last field belong to the key; 0 for all
   record Typed(int firstField, int firstByte, int lastField, int lastBytes, KeyOptions options) {
     KeyRange range(int separator, KeyOptions effective) {
       return new KeyRange(
@@ -35,7 +36,7 @@ final class KeyText {
     this.text = text;
   }
 
-  /// The result of reading: a key, or what is wrong with it.
+  /// The result of parsing: a key, or the reason that it is invalid.
   sealed interface Read {
     record Good(Typed key) implements Read {}
 

@@ -9,9 +9,10 @@ import dev.millrace.program.Segment;
 import java.util.Iterator;
 import java.util.Optional;
 
-/// Divides the lines of a piece into blocks. A block is as large as possible: the lines and their
-/// entries fill the memory, whatever the length of the lines. All lines end with the byte of
-/// [LineEnds]; it is added if the last line of an input does not have it. Belongs to one task.
+/// Reads the lines of a piece in blocks that can be sorted in memory. Each block is as large as
+/// possible: the lines and their entries fill the memory, whatever the lines' length. Every line
+/// ends with the terminator of [LineEnds], which is added if an input's last line lacks it. Used by
+/// a single task.
 final class LineBlock {
   private static final int READ_BYTES = (int) ByteUnits.MIB;
 
@@ -26,7 +27,7 @@ final class LineBlock {
   private int taken; // the end of the lines that have entries
   private int filled;
 
-  /// @param memory with at least [SortLimits#leastBlockBytes]
+  /// @param memory an array of at least [SortLimits#leastBlockBytes]
   LineBlock(byte[] memory, LineOrder order, int longestBytes, PieceInput input) {
     this.memory = memory;
     this.entries = new Entries(memory);
@@ -59,7 +60,7 @@ final class LineBlock {
       if (filled - taken > longestBytes) {
         throw tooLong();
       }
-      int room = entries.roomWithOneMore() - filled - 1; // 1 for the end of the last line
+      int room = entries.roomWithOneMore() - filled - 1; // 1 for a missing line terminator
       if (room <= 0) {
         return true;
       }

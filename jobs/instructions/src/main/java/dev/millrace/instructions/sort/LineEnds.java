@@ -4,12 +4,12 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/// Finds the byte that ends lines, eight bytes at a time. Immutable.
+/// Finds line terminators, scanning eight bytes at a time. Immutable.
 ///
-/// It reads up to [#SPARE_BYTES] after the requested range, so the arrays that contain lines are
-/// longer by that many bytes.
+/// A scan may read up to [#SPARE_BYTES] past the requested range, so arrays that contain lines must
+/// have that much padding.
 final class LineEnds {
-  /// The number of bytes after the last line in an array. Their values do not matter.
+  /// The padding that must follow the last line in an array. Its contents do not matter.
   static final int SPARE_BYTES = 8;
 
   static final VarHandle LONGS =

@@ -1,8 +1,9 @@
 package dev.millrace.instructions.sort;
 
-/// The whole line as text. It does not search for the line's end first, but stops there.
+/// The sort key that compares the whole line as text. It detects the end of the line as it reads
+/// each word, instead of searching for it first.
 ///
-/// @param skippedBytes the bytes at the start of each line that are not compared
+/// @param skippedBytes the number of bytes at the start of each line that are not compared
 record LineKey(LineEnds ends, int skippedBytes) implements SortKey {
   LineKey(LineEnds ends) {
     this(ends, 0);

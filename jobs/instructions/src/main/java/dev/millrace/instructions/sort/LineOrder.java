@@ -17,7 +17,7 @@ final class LineOrder {
   /// The position of each line's first word.
   static final int FIRST = 0;
 
-  /// The position after the last word; larger than all others.
+  /// The position after the last word. It is larger than any other position.
   static final int END = Integer.MAX_VALUE;
 
   /// The highest number of keys in one order.
@@ -31,13 +31,13 @@ final class LineOrder {
   /// One key and its direction.
   record Directed(SortKey key, boolean descending) {}
 
-  /// How lines are treated whose words all agree.
+  /// How to treat lines that compare equal on all keys.
   enum Ties {
     /// The lines are equal, byte for byte.
     SAME,
-    /// Lines that agree keep the order of the input.
+    /// Equal lines keep their input order.
     INPUT_ORDER,
-    /// Only the first one in the input is kept.
+    /// Only the first of the equal lines in the input is kept.
     FIRST_ONLY
   }
 
@@ -66,7 +66,7 @@ final class LineOrder {
     this.turns = same.turns;
   }
 
-  /// Returns this order, changed so that all lines that agree are kept.
+  /// Returns a copy of this order that keeps all equal lines, in input order.
   LineOrder withTies() {
     return new LineOrder(this, Ties.INPUT_ORDER);
   }
@@ -95,7 +95,7 @@ final class LineOrder {
     return keys[key].word(bytes, start, position & INDEX_MASK) ^ turns[key];
   }
 
-  /// The position after `position`, which has the given word, or [#END].
+  /// Returns the position that follows `position`, or [#END]. `word` is the word at `position`.
   int next(int position, long word) {
     int key = position >>> INDEX_BITS;
     if (!keys[key].isLast(word ^ turns[key])) {
@@ -109,9 +109,9 @@ final class LineOrder {
     return position & INDEX_MASK;
   }
 
-  /// The first position from `position` on at which two lines differ, or [#END]. They agree in all
-  /// words before `position`. This takes time in proportion to the length of the lines. Comparing
-  /// word by word would take that time for each word.
+  /// Returns the first position at or after `position` at which two lines differ, or [#END]. The
+  /// lines must agree in all earlier words. This takes time proportional to the length of the
+  /// lines, whereas comparing word by word would take that long for each word.
   int difference(byte[] bytes, int one, int other, int position) {
     int index = position & INDEX_MASK;
     for (int key = position >>> INDEX_BITS; key < keys.length; key++) {

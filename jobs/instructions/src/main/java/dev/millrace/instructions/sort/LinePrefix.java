@@ -4,14 +4,14 @@ import java.util.Arrays;
 
 /// The first words of a line. It represents all lines that begin with these words. Immutable.
 final class LinePrefix implements Comparable<LinePrefix> {
-  /// The prefix of every line.
+  /// The empty prefix, which matches every line.
   static final LinePrefix NONE = new LinePrefix(new long[0], false);
 
   private final long[] words;
   private final boolean whole;
 
-  /// @param words not copied
-  /// @param whole whether these are all words of the line
+  /// @param words the words, which are not copied
+  /// @param whole whether these are all of the line's words
   LinePrefix(long[] words, boolean whole) {
     this.words = words;
     this.whole = whole;
@@ -48,12 +48,12 @@ final class LinePrefix implements Comparable<LinePrefix> {
         && words[shared] < other.words[shared];
   }
 
-  /// Whether the lines of both prefixes certainly have the same words.
+  /// Whether both prefixes are complete lines with the same words.
   boolean isSameLine(LinePrefix other) {
     return whole && other.whole && Arrays.equals(words, other.words);
   }
 
-  /// Compares the first possible lines that begin with these prefixes.
+  /// Orders prefixes by the lowest line that could begin with each.
   @Override
   public int compareTo(LinePrefix other) {
     return Arrays.compare(words, other.words);

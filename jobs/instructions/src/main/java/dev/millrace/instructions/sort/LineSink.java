@@ -2,8 +2,8 @@ package dev.millrace.instructions.sort;
 
 import java.io.IOException;
 
-/// Takes lines one by one.
+/// Receives lines one at a time.
 interface LineSink {
-  /// Takes a line. `end` is the index after the byte that ends it.
+  /// Receives a line. `end` is the index just after its terminator.
   void line(byte[] bytes, int start, int end) throws IOException;
 }

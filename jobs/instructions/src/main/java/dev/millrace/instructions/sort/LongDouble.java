@@ -18,8 +18,8 @@ import java.nio.charset.StandardCharsets;
 /// it compares equal to 2^64. `18446744073709551618` compares greater. As doubles, all three would
 /// be equal.
 final class LongDouble {
-  /// The place of a text in the order of all texts: an unsigned number, divided into the upper 63
-  /// bits and the lower ones.
+  /// The rank of a parsed value in the order of `sort -g`. It is an unsigned number, split into its
+  /// upper 63 bits and the remaining lower bits.
   ///
   /// ```
   /// no number   0
@@ -28,7 +28,8 @@ final class LongDouble {
   /// ```
   record Place(long upper, long lower) {}
 
-  /// No number needs more: the middle between two neighbours has at most 11,514 digits.
+  /// The number of significant digits that are kept. More are never needed, because the midpoint
+  /// between two adjacent values has at most 11,514 digits.
   static final int MAX_DIGITS = 12_000;
 
   private static final int PRECISION = 64;
@@ -40,14 +41,14 @@ final class LongDouble {
   private static final long NAN = 1;
   private static final int PAYLOAD_BITS = 62;
 
-  /// A larger exponent means infinity or 0.
+  /// Exponents are clamped to this value, since anything larger means infinity or 0.
   private static final int FAR = 1_000_000_000;
 
   private static final Place NOTHING = new Place(0, 0);
 
   private LongDouble() {}
 
-  /// The place of the number at the beginning of a text.
+  /// Parses the number at the beginning of a byte range and returns its rank.
   static Place place(byte[] bytes, int from, int to) {
     int at = from;
     while (at < to && (bytes[at] == ' ' || (bytes[at] >= '\t' && bytes[at] <= '\r'))) {
@@ -113,8 +114,8 @@ final class LongDouble {
     return new BigInteger(hexadecimal ? text.substring(2) : text, base).min(most);
   }
 
-  /// The place of a NaN. GNU `sort` compares the bytes of NaNs, the lowest first: seven bytes of
-  /// the payload, then six bits of it, then the sign.
+  /// Returns the rank of a NaN. GNU `sort` compares the bytes of NaNs, lowest first: seven bytes of
+  /// the payload, then its remaining six bits, then the sign.
   private static Place nan(boolean minus, BigInteger payload) {
     long bits = payload.longValue() & ((1L << PAYLOAD_BITS) - 1);
     long swapped = Long.reverseBytes(bits);
@@ -135,7 +136,7 @@ final class LongDouble {
     return new Place(upper, lower);
   }
 
-  /// Digits, a point and an exponent.
+  /// Parses a significand, with an optional point, and an exponent.
   private static final class Reading {
     private final byte[] bytes;
     private final int to;
@@ -224,7 +225,8 @@ final class LongDouble {
     }
   }
 
-  /// The number nearest to a fraction, which is not 0.
+  /// Rounds the non-zero fraction `over / under` to the nearest representable number, and returns
+  /// its rank.
   private static Place rounded(boolean minus, BigInteger over, BigInteger under) {
     int shift = PRECISION + 2 - (over.bitLength() - under.bitLength());
     BigInteger[] divided =

@@ -14,8 +14,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/// `sort -m`: merges sorted inputs. The result is the same as sorting them all. An input that is
-/// not sorted is refused, because the merged lines would have no order.
+/// Implements `sort -m`, which merges sorted inputs. The result is the same as sorting them
+/// together. An unsorted input is rejected, because the merged output would not be in order.
 record MergeCall(SortCall sort) implements Call {
   @Override
   public Split split() {
@@ -49,7 +49,8 @@ record MergeCall(SortCall sort) implements Call {
             .formatted(Text.printable(segment.label()), Text.printable(line)));
   }
 
-  /// An input whose reads do not count as progress, because everything is read again.
+  /// Wraps an input so that its reads do not count as progress, because the sort reads everything
+  /// again.
   private record Uncounted(PieceInput input) implements PieceInput {
     @Override
     public List<Segment> segments() {

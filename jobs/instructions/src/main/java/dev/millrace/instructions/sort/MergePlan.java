@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// Plans how runs are merged into one. Each stage merges groups of neighbouring runs. A group has
-/// as many runs as fit into a task's memory, but no more than the remaining stages need. Several
-/// tasks merge a group, and each merges one range of its lines. The last stage has one group. If
-/// there is only one run, the last stage copies it, because the answer consists of the output of
-/// the last stage.
+/// Plans the stages that merge sorted runs into one. Each stage merges groups of adjacent runs. A
+/// group has as many runs as fit into a task's memory, but no more than are needed to finish in the
+/// remaining stages. Several tasks merge each group, each handling one range of lines. The last
+/// stage has a single group. Even a single run is copied by a last stage, because the job's result
+/// must be that stage's output.
 ///
 /// Each stage reads and writes all bytes once. The plan needs a few hundred bytes of memory for
 /// each run.
@@ -31,7 +31,7 @@ final class MergePlan implements StagePlan {
     return after(results, line -> line);
   }
 
-  /// @param edge moves a sampled line back to a place at which a range may start
+  /// @param edge maps a sampled line to a boundary at or before it at which a range may start
   MergeStage after(List<TaskResult> results, UnaryOperator<LinePrefix> edge) {
     List<SortedRun> runs = SortedRun.of(results, order.unique());
     List<Group> groups = new ArrayList<>();
@@ -41,7 +41,7 @@ final class MergePlan implements StagePlan {
     return new MergeStage(order, limits, memory, groups);
   }
 
-  /// The number of stages: one for inputs of up to a few GiB.
+  /// Estimates one merge stage, which is correct for inputs of up to a few GiB.
   @Override
   public int passes() {
     return 1;
@@ -58,7 +58,7 @@ final class MergePlan implements StagePlan {
     return Splitters.choose(sampled, limits.rangeBytes(total), edge);
   }
 
-  /// Groups of neighbours that are merged together.
+  /// Divides the runs into groups of adjacent runs that are merged together.
   private List<List<SortedRun>> groups(List<SortedRun> runs) {
     long wanted = LineEnds.SPARE_BYTES;
     for (SortedRun run : runs) {
@@ -82,10 +82,10 @@ final class MergePlan implements StagePlan {
     return groups;
   }
 
-  /// The smallest number of runs in a group that does not need a further stage. With this number
-  /// each run has the most memory.
+  /// Returns the smallest group size that does not add another stage. This leaves the most memory
+  /// for each run.
   ///
-  /// @param wantedBytes the memory for merging all at once
+  /// @param wantedBytes the memory needed to merge all runs at once
   private int runsPerGroup(int runs, long wantedBytes) {
     double fitting = Math.max(2, (double) limits.mergeBytes() * runs / wantedBytes);
     int stages = (int) Math.ceil(Math.log(runs) / Math.log(fitting) - 1e-9);

@@ -12,11 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Merges groups of runs. Several tasks merge a group, one for each range of lines.
+/// A stage that merges groups of runs. Several tasks merge each group, one for each range of lines.
 ///
-/// A task reads its ranges once, and in addition one or two frames of each run at both edges. It
-/// takes at least [SortLimits#runBytes] of memory for each run. It takes up to a share if that
-/// makes its reads larger.
+/// A task reads its range of each run once, plus one or two frames at each end to find the
+/// boundaries. It takes at least [SortLimits#runBytes] of memory per run, and up to a full share of
+/// `SortMemory` if that allows larger reads.
 record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Group> groups)
     implements Stage {
   /// Runs that are merged into one.
@@ -70,7 +70,7 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
     void read(RunMerge lines) throws IOException;
   }
 
-  /// Gives a range of the last stage to `reader`, unless it has no lines.
+  /// Passes the merged lines of one range of the last stage to `reader`, unless the range is empty.
   void read(int range, StageInput input, TaskContext context, RangeReader reader)
       throws IOException {
     Task task = new Task(0, range, input, context);

@@ -26,7 +26,8 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
   private static final int WORD_DIGITS = 16;
   private static final int FIRST_WORD_DIGITS = 14;
 
-  /// From this number of digits before the point on, the number has 24 more bits.
+  /// A number with at least this many digits before the point stores that count in 24 additional
+  /// bits.
   private static final int LARGE = 127;
 
   private static final int LARGE_FIRST_WORD_DIGITS = 8;

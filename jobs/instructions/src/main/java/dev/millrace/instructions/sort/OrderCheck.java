@@ -11,22 +11,22 @@ import dev.millrace.program.Segment;
 import dev.millrace.program.TaskContext;
 import java.util.Optional;
 
-/// Finds the first line of a segment that should come before its predecessor. With `-u`, a line
-/// that equals its predecessor counts, too. The first line is compared with the last one before the
-/// segment. Belongs to one task.
+/// Finds the first line of a segment that sorts before its predecessor. With `-u`, a line that
+/// equals its predecessor is also out of order. The segment's first line is compared with the last
+/// line before the segment. Used by a single task.
 ///
-/// It keeps two lines and one read in memory, and reads the segment once.
+/// The check reads the segment once, and keeps only two lines and one read buffer in memory.
 final class OrderCheck {
   private static final int READ_BYTES = (int) ByteUnits.MIB;
   private static final int BACK_BYTES = (int) (64 * ByteUnits.KIB);
 
-  /// The most that is shown of a line.
+  /// The maximum number of bytes of a line that an error message shows.
   private static final int SHOWN_BYTES = 1000;
 
-  /// The result.
+  /// The outcome of checking a segment.
   ///
-  /// @param lines the number of lines of the segment that were checked
-  /// @param disorder the last of them, if it is out of order
+  /// @param lines the number of the segment's lines that were checked
+  /// @param disorder the last line checked, if it is out of order
   record Result(long lines, Optional<String> disorder) {}
 
   private final LineOrder order;
@@ -61,7 +61,7 @@ final class OrderCheck {
 
   private Result check(long from) {
     position = from;
-    long lines = from == segment.offset() ? 0 : -1; // the one before is not counted
+    long lines = from == segment.offset() ? 0 : -1; // the line before the segment is not counted
     boolean any = false;
     for (int end = next(0); end >= 0; end = next(end + 1)) {
       lines++;
@@ -95,7 +95,7 @@ final class OrderCheck {
         if (filled == start) {
           return -1;
         }
-        memory[filled++] = order.ends().value(); // the last line can be without its end
+        memory[filled++] = order.ends().value(); // the last line may lack its terminator
       }
       at = order.ends().next(memory, start + unseen, filled);
     }

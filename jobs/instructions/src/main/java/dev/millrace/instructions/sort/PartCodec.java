@@ -34,11 +34,11 @@ final class PartCodec {
 
   private PartCodec() {}
 
-  /// Encodes the parts that a task wrote. If there are too many samples, every second one is
-  /// omitted.
+  /// Encodes the parts that a task wrote. While the state is too large, every second sample is
+  /// dropped.
   ///
-  /// @throws MillraceException BAD_INPUT for too many parts. This happens only when an input can't
-  ///   be cut into pieces
+  /// @throws MillraceException BAD_INPUT if there are too many parts, which happens only when an
+  ///   input can't be split into pieces
   static Bytes encode(List<SortedPart> parts) {
     boolean counted = !parts.stream().allMatch(SortedPart::isPlain);
     List<SortedPart> fitting = parts;

@@ -1,7 +1,7 @@
 package dev.millrace.instructions.sort;
 
-/// Some of the bytes of a part of the line as text: only letters, digits and blanks (`sort -d`), or
-/// only printable characters (`-i`).
+/// A text sort key that ignores some characters. It compares only letters, digits and blanks (`sort
+/// -d`), or only printable characters (`-i`).
 ///
 /// @param dictionary true for `-d`, false for `-i`
 /// @param fold whether lower case counts as upper case

@@ -9,15 +9,15 @@ import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// Turns a range of [CountedLines] into text again, and finds its most frequent key. Not
-/// thread-safe.
+/// Expands a range of [CountedLines] back into plain lines for a reducer, and tracks the most
+/// frequent key. Not thread-safe.
 final class ReducerInput implements KeySorter.Lines {
-  /// A key with fewer lines is not worth a remark.
+  /// Keys with fewer lines than this are not reported.
   private static final long FREQUENT_LINES = 10_000;
 
   static final int SHOWN_CHARS = 60;
 
-  /// @param text its beginning, for a message
+  /// @param text the beginning of the key, for use in a message
   record Key(String text, long lines) {}
 
   private final RunMerge lines;
@@ -78,7 +78,7 @@ final class ReducerInput implements KeySorter.Lines {
     keyLines += count;
   }
 
-  /// The key with the most lines so far, if these are many.
+  /// Returns the key with the most lines so far, if it has enough lines to be reported.
   Optional<Key> frequentKey() {
     return keyLines >= FREQUENT_LINES && keyLines > frequent.map(Key::lines).orElse(0L)
         ? Optional.of(new Key(Text.printable(new String(key, UTF_8), SHOWN_CHARS), keyLines))

@@ -3,21 +3,22 @@ package dev.millrace.instructions.sort;
 import java.io.IOException;
 import java.util.List;
 
-/// Merges runs that are in the same memory. It uses a tree of losers with offset-value codes
+/// Merges runs whose readers share one array. It uses a tree of losers with offset-value codes
 /// (Knuth, *The Art of Computer Programming*, vol. 3, section 5.4.1; Conner 1977, Graefe and Do
-/// 2022). Belongs to one task.
+/// 2022). Used by a single task.
 ///
-/// For the current line of each run it knows the first position where the line differs from the
-/// last winner, and its word there. The last winner came before all these lines. So of two lines,
-/// the one that differs at the later position comes first, because it is nearer to the winner. If
-/// the positions are equal, the line with the smaller word comes first. Only if the words are
-/// equal, too, the lines themselves are compared from there on. After that, the loser's position
-/// and word relate to the line that it lost to. That line is the last winner when the loser is
-/// compared again.
+/// For each run's current line, the merge stores the first position at which the line differs from
+/// the last winner, and its word at that position. The last winner sorts before all these lines. Of
+/// two lines, the one that differs at the later position is closer to the winner, and therefore
+/// comes first. If the positions are equal, the line with the smaller word comes first. Only if the
+/// words are also equal are the lines themselves compared, from that position on. The loser's
+/// position and word are then relative to the line that it lost to, which will be the last winner
+/// when the loser is next compared.
 ///
-/// So a line that agrees with the last winner in all words is recognized without a comparison.
+/// As a result, a line that equals the last winner is recognized without a comparison.
 final class RunMerge {
-  /// The position for a run without a line: before all others.
+  /// The position that marks an exhausted run. It is lower than any real position, so the run
+  /// always loses.
   private static final int NO_LINE = -1;
 
   private final LineOrder order;
@@ -112,9 +113,9 @@ final class RunMerge {
     return match(node, play(2 * node), play(2 * node + 1));
   }
 
-  /// Plays the matches of a run with the losers above it.
+  /// Replays the matches on the path from a run to the root.
   ///
-  /// @return the winner of all
+  /// @return the overall winner
   private int replay(int index) {
     int winner = index;
     for (int node = (index + losers.length) / 2; node > 0; node /= 2) {

@@ -5,8 +5,8 @@ import dev.millrace.base.Limits;
 import dev.millrace.program.StageInput;
 import java.util.List;
 
-/// Reads the lines that a stage wrote, one by one. It also keeps the previous line in memory.
-/// Belongs to one task.
+/// Reads the lines that a stage wrote, one at a time, and keeps the previous line in memory as
+/// well. Used by a single task.
 final class RunReader {
   /// A range of bytes in a task's output.
   record Slice(int task, long from, long to) {
@@ -29,8 +29,8 @@ final class RunReader {
   private int start;
   private int end;
 
-  /// @param memoryFrom the start of the part of `memory` that it may use; at least
-  ///   [LineEnds#SPARE_BYTES] follow that part
+  /// @param memoryFrom the start of the region of `memory` that this reader may use. At least
+  ///   [LineEnds#SPARE_BYTES] must follow the region
   RunReader(StageInput input, LineEnds ends, byte[] memory, int memoryFrom, int memoryTo) {
     this.input = input;
     this.ends = ends;

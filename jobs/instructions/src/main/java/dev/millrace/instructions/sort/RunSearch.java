@@ -8,16 +8,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds ranges of lines in runs. It searches between two samples by bisection, down to one frame,
-/// which it reads line by line. Belongs to one task.
+/// Finds the byte range of a run that holds a given range of lines. It narrows the search using the
+/// run's samples, bisects down to one frame, and then scans that frame line by line. Used by a
+/// single task.
 final class RunSearch {
   private final RunReader reader;
   private final byte[] memory;
   private final LineOrder order;
   private final int windowBytes;
 
-  /// @param reader over `memory`, with room for the longest line
-  /// @param windowBytes the size that is no longer divided but read at once; 2 or more
+  /// @param reader a reader over `memory`, with space for the longest line
+  /// @param windowBytes the size at which bisection stops and the rest is scanned; at least 2
   RunSearch(RunReader reader, byte[] memory, LineOrder order, int windowBytes) {
     this.reader = reader;
     this.memory = memory;
@@ -25,11 +26,11 @@ final class RunSearch {
     this.windowBytes = windowBytes;
   }
 
-  /// The lines of a run from `low` on and before `high`.
+  /// Returns the slices of a run that hold the lines from `low` (inclusive) to `high` (exclusive).
   ///
-  /// @param run with its samples
-  /// @param low absent for the start of the run
-  /// @param high absent for its end
+  /// @param run the run, including its samples
+  /// @param low empty to begin at the start of the run
+  /// @param high empty to continue to the end of the run
   List<Slice> range(SortedRun run, Optional<LinePrefix> low, Optional<LinePrefix> high) {
     List<Slice> slices = new ArrayList<>();
     for (Place place : run.parts()) {
@@ -42,14 +43,15 @@ final class RunSearch {
     return slices;
   }
 
-  /// The offset of the part's first line that is not before `prefix`, or its size.
+  /// Returns the offset of the first line in the part that is not before `prefix`, or the part's
+  /// size if there is none.
   long edge(Place place, LinePrefix prefix) {
     SortedPart part = place.part();
     if (part.last().isBefore(prefix)) {
       return part.sizeBytes();
     }
     long from = 0; // all lines that begin before this offset are before the prefix
-    long edge = part.sizeBytes(); // no line from this offset on is before it
+    long edge = part.sizeBytes(); // no line from this offset on is before the prefix
     for (Sample sample : part.samples()) {
       if (sample.prefix().isBefore(prefix)) {
         from = sample.offset();
@@ -62,7 +64,7 @@ final class RunSearch {
     while (to - from > windowBytes) {
       long middle = middle(place, from, to);
       reader.begin(List.of(slice(place, middle, part.sizeBytes())), windowBytes);
-      reader.next(); // the rest of the line that contains the middle
+      reader.next(); // skip the rest of the line that contains the midpoint
       if (!reader.next() || offset(place) >= to) {
         to = middle + 1;
       } else if (order.isBefore(memory, reader.start(), prefix)) {

@@ -7,7 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Writes sorted lines through a buffer, and takes samples of them. Belongs to one task.
+/// Writes sorted lines through a buffer, and samples them so that the next stage can choose range
+/// boundaries. Used by a single task.
 final class RunWriter implements LineSink {
   private final OutputStream output;
   private final byte[] buffer;
@@ -23,7 +24,7 @@ final class RunWriter implements LineSink {
   private long nextSample;
   private int longest;
 
-  /// @param buffer for the output
+  /// @param buffer the output buffer
   /// @param sampleBytes the distance between samples
   RunWriter(OutputStream output, byte[] buffer, LineOrder order, long sampleBytes) {
     this.output = output;

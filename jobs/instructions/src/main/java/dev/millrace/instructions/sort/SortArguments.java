@@ -22,7 +22,7 @@ final class SortArguments {
   private boolean unique;
   private LineEnds ends = LINE_FEEDS;
 
-  /// What `sort` does with the lines.
+  /// The mode in which `sort` runs.
   enum Work {
     SORT,
     /// Check whether the lines are sorted.

@@ -19,8 +19,8 @@ import java.util.Optional;
 /// the task's memory, with 12 more bytes for each line. The state of the task contains the position
 /// of its runs and samples of them: about 1 KiB for each run.
 record SortCall(LineOrder order, SortLimits limits, SortMemory memory) implements Call {
-  /// The memory for sorting a piece as one run is the piece's size times this, unless its lines are
-  /// very short.
+  /// Unless its lines are very short, a piece can be sorted as a single run in this many times its
+  /// size.
   private static final int USEFUL_FACTOR = 2;
 
   private static final int USEFUL_BYTES = 1024;
@@ -28,7 +28,7 @@ record SortCall(LineOrder order, SortLimits limits, SortMemory memory) implement
   /// The number of lines whose first bytes are read together.
   private static final int BATCH_LINES = 32;
 
-  /// Whether pieces are cut at line feeds.
+  /// Inputs can be split only if their lines end with line feeds.
   @Override
   public Split split() {
     return order.ends().value() == '\n' ? new Split.Lines() : new Split.WholeFile();
@@ -74,9 +74,9 @@ record SortCall(LineOrder order, SortLimits limits, SortMemory memory) implement
     return PartCodec.encode(runs);
   }
 
-  /// Writes the lines in the order of their entries. Sorted lines are scattered over the memory. So
-  /// this reads the first bytes of several lines, without a branch, before it copies the first one:
-  /// the processor then waits for all of them at the same time.
+  /// Writes the lines in the order of their entries. The sorted lines are scattered across memory,
+  /// so this method first reads the beginning of several lines, without branching, before it copies
+  /// any of them. The CPU can then overlap their cache misses.
   ///
   /// @return the start of the last line that was written
   int write(Entries entries, LineSink writer) throws IOException {

@@ -7,15 +7,15 @@ import dev.millrace.program.Call;
 import dev.millrace.program.Instruction;
 import dev.millrace.program.KeySorter;
 
-/// Sorts the lines of all inputs. The answer is the same as the output of GNU `sort` with LC_ALL=C.
+/// Sorts the lines of all inputs. The output is the same as that of GNU `sort` with LC_ALL=C.
 ///
-/// A line can have up to 8 MiB. With `-z` an input is not cut into pieces: one slot sorts it into
-/// runs.
+/// Lines can be up to 8 MiB long. With `-z`, an input is not split into pieces, so one slot sorts
+/// all of it into runs.
 ///
-/// Memory: all tasks together use a quarter of the heap, and at least 33 MiB, whatever the size of
-/// the input and the length of its lines. A slot has its share of that, or waits for more. Reading
-/// and writing: a piece is read once and written once, as runs of about the size of a share. Up to
-/// 128 runs are then read and written once more. Each further factor of 128 adds one more pass.
+/// All sorting tasks together use a quarter of the heap, and at least 33 MiB, regardless of the
+/// input size and line length. Each slot gets a share of that memory, and waits if it needs more. A
+/// piece is read once and written once, as runs of about the size of a share. Up to 128 runs are
+/// merged in one more pass over the data, and each further factor of 128 adds another pass.
 public final class SortInstruction implements Instruction, KeySorter {
   static final InstructionInfo INFO =
       new InstructionInfo(

@@ -1,10 +1,10 @@
 package dev.millrace.instructions.sort;
 
-/// A part of each line that is compared, as a sequence of 64-bit words. Each word is an unsigned
-/// number. At the first index where the words of two lines differ, the line with the smaller word
-/// comes first. If all words agree, the lines have the same key. Immutable.
+/// Encodes the compared part of a line as a sequence of unsigned 64-bit words. At the first index
+/// where the words of two lines differ, the line with the smaller word comes first. If all words
+/// agree, the lines have equal keys. Immutable.
 ///
-/// The last word of a key shows that it is the last. So the words of several keys can be compared
+/// The last word of a key is recognizable as the last, so the words of several keys can be compared
 /// as one sequence.
 sealed interface SortKey permits LineKey, TextKey, PickedTextKey, NumberKey, UnitKey, FloatKey {
   /// One word of the key of the line at `start`. This takes time in proportion to the length of the

@@ -4,14 +4,14 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Check;
 import dev.millrace.base.Limits;
 
-/// The limits of sorting. The plan of a job depends on all of them except the first. So these must
-/// be the same on every node that runs the job's tasks, and each time the plan is used.
+/// The size limits of a sort. A job's merge plan depends on all of them except the first, so they
+/// must be the same on every node that runs the job's tasks, and each time the plan is computed.
 ///
-/// @param longestLineBytes the longest text of a line; longer lines are refused
-/// @param stepBytes the smallest size of a read from a run
-/// @param mergeBytes the most memory that a merging task needs
-/// @param leastRangeBytes the smallest range of keys that one task merges
-/// @param mostRangeBytes the largest such range, if the keys allow it
+/// @param longestLineBytes the maximum line length; longer lines are rejected
+/// @param stepBytes the minimum size of a read from a run
+/// @param mergeBytes the maximum memory that a merging task needs
+/// @param leastRangeBytes the minimum size of the key range that one task merges
+/// @param mostRangeBytes the maximum size of such a range, if the keys allow it
 /// @param sampleBytes the distance between two samples of a run
 record SortLimits(
     int longestLineBytes,
@@ -20,10 +20,10 @@ record SortLimits(
     long leastRangeBytes,
     long mostRangeBytes,
     long sampleBytes) {
-  /// The limits in a node. The longest line is the same as for other instructions. A read has two
-  /// frames. Ranges are small enough to give each slot several tasks, and large enough that the
-  /// search for their edges in every run takes little time. With these limits at least 128 runs of
-  /// usual lines are merged at once.
+  /// The limits that a node uses. The maximum line length is the same as for other instructions,
+  /// and a read covers two frames. Ranges are small enough to give each slot several tasks, and
+  /// large enough that finding their boundaries in every run takes little time. With these limits,
+  /// at least 128 runs of typical lines are merged at once.
   static final SortLimits USUAL =
       new SortLimits(
           (int) (8 * ByteUnits.MIB),
@@ -50,8 +50,8 @@ record SortLimits(
     Check.that(leastRangeBytes <= mostRangeBytes, "ranges from %d bytes", leastRangeBytes);
   }
 
-  /// The least memory that a run needs while it is merged: for a line, the line before it, and a
-  /// read.
+  /// The minimum memory that a run needs during a merge: enough for a line, the previous line, and
+  /// one read.
   int runBytes(int longestBytes) {
     return 2 * (longestBytes + 1) + stepBytes;
   }
@@ -62,7 +62,8 @@ record SortLimits(
     return longest + 1 + 2 * Entries.BYTES + LineEnds.SPARE_BYTES;
   }
 
-  /// The limits for ranges that a command reduces. It may take long even for a small one.
+  /// Returns limits that allow smaller ranges, for ranges that a shell command reduces. A command
+  /// may take a long time even on a small range.
   SortLimits forCommands() {
     long least = Math.min(leastRangeBytes, Limits.FRAME_BYTES);
     return new SortLimits(

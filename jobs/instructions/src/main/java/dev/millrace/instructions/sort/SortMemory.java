@@ -13,16 +13,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The memory that all sorting tasks of a process share, so one heap is enough for any number of
-/// slots. A task takes all its memory at once, and it holds none while it waits. Thread-safe.
+/// The memory pool that all sorting tasks in a process share, so that the same heap size works for
+/// any number of slots. A task acquires all its memory at once, and holds none while it waits.
+/// Thread-safe.
 ///
-/// Arrays that tasks gave back are kept for the next tasks, with soft references. Allocating a new
-/// array for each task would fill the old generation. Strong references would keep the memory from
-/// other programs. The JVM releases the arrays when it needs the memory, or when they were not used
+/// Released arrays are cached for later tasks, using soft references. Allocating a new array for
+/// each task would fill the old generation, and strong references would withhold the memory from
+/// other programs. The JVM frees the arrays when it needs the memory, or when they have been unused
 /// for a long time.
 final class SortMemory {
-  /// The part of the heap that sorting can use is one divided by this. Readers and writers take
-  /// three eighths, and the rest is for the node.
+  /// Sorting may use the heap size divided by this number. Readers and writers take three eighths
+  /// of the heap, and the rest is left for the node.
   private static final int HEAP_SHARE = 4;
 
   /// How often a waiting task checks whether it was cancelled, or must give its slot to another
@@ -49,7 +50,7 @@ final class SortMemory {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition granted = lock.newCondition();
 
-  /// The requests of waiting tasks, in the order in which they came.
+  /// The requests of waiting tasks, in arrival order.
   @GuardedBy("lock")
   private final Deque<Request> requests = new ArrayDeque<>();
 
@@ -85,8 +86,8 @@ final class SortMemory {
     request(request);
     boolean taken = false;
     try {
-      // Not under the lock: the check can wait until other tasks return the slot, and they may need
-      // the lock to give memory back.
+      // Call `check` without holding the lock. It can block until other tasks release the slot, and
+      // they may need the lock to return their memory.
       while (!granted(request)) {
         context.check();
       }
@@ -110,7 +111,7 @@ final class SortMemory {
     }
   }
 
-  /// Whether a task has its memory. Waits a short time for it.
+  /// Waits briefly for a request to be granted, and returns whether it has been.
   private boolean granted(Request request) {
     lock.lock();
     try {
@@ -153,7 +154,8 @@ final class SortMemory {
     }
   }
 
-  /// A kept array, or a new one. Usually there is a kept array with the size of a share.
+  /// Returns a cached array if one of the right size is available, or allocates a new one. Only
+  /// arrays of exactly one share are cached.
   private byte[] array(int size) {
     lock.lock();
     try {
@@ -182,7 +184,7 @@ final class SortMemory {
     }
   }
 
-  /// The most memory that tasks had at the same time.
+  /// The peak amount of memory that tasks have held at the same time.
   long mostTakenBytes() {
     lock.lock();
     try {
@@ -192,7 +194,7 @@ final class SortMemory {
     }
   }
 
-  /// The memory of one task. Belongs to the task's thread.
+  /// The memory granted to one task. Only the task's thread may use it.
   final class Taken implements AutoCloseable {
     private byte[] bytes;
 
@@ -200,7 +202,7 @@ final class SortMemory {
       this.bytes = bytes;
     }
 
-    /// The memory. It still contains the data of the task before.
+    /// Returns the array, which may still contain a previous task's data.
     byte[] bytes() {
       return bytes;
     }

@@ -3,16 +3,16 @@ package dev.millrace.instructions.sort;
 import dev.millrace.base.Check;
 import java.util.List;
 
-/// A description of a sequence of sorted lines that a task wrote. Immutable.
+/// Describes a sequence of sorted lines that a task wrote. Immutable.
 ///
-/// @param group the merge that this is a range of, or [#ALONE]. The parts of one group, one after
-///   the other, are sorted
+/// @param group the merge group that this part is a range of, or [#ALONE]. Concatenating the parts
+///   of a group gives sorted output
 /// @param longestBytes the length of the longest line's text
-/// @param samples in order, beginning with the first line. A line that agrees with the sample
-///   before it in all words that are kept is omitted
-/// @param last the beginning of the last line. It can be shorter after the last merge
-/// @param textBytes the size of the text that it stands for, which differs from `sizeBytes` only
-///   for [CountedLines]
+/// @param samples sampled lines in order, beginning with the first line. A line is omitted if all
+///   its retained words equal those of the previous sample
+/// @param last a prefix of the last line. It can be shorter after the final merge
+/// @param textBytes the size of the text that the part represents, which differs from `sizeBytes`
+///   only for [CountedLines]
 record SortedPart(
     int group,
     long sizeBytes,
@@ -20,18 +20,18 @@ record SortedPart(
     List<Sample> samples,
     LinePrefix last,
     long textBytes) {
-  /// The part is a whole run.
+  /// The `group` of a part that is a complete run by itself.
   static final int ALONE = -1;
 
   /// The most words that are kept of a line: 224 bytes of text. A line that agrees with the sample
   /// before it in this many words does not become a sample.
   static final int MAX_WORDS = 32;
 
-  /// A line of the part.
+  /// A sampled line of the part.
   ///
-  /// @param offset the position of its first byte in the part
-  /// @param prefix its first words, enough to differ from the sample before
-  /// @param textOffset its position in the text that the part stands for
+  /// @param offset the position of the line's first byte in the part
+  /// @param prefix enough of the line's first words to distinguish it from the previous sample
+  /// @param textOffset the line's position in the text that the part represents
   record Sample(long offset, LinePrefix prefix, long textOffset) {
     Sample(long offset, LinePrefix prefix) {
       this(offset, prefix, offset);
@@ -47,7 +47,7 @@ record SortedPart(
     this(group, sizeBytes, longestBytes, samples, last, sizeBytes);
   }
 
-  /// Whether positions in the part are those in its text.
+  /// Whether offsets in the part equal offsets in the text that it represents.
   boolean isPlain() {
     return textBytes == sizeBytes
         && samples.stream().allMatch(sample -> sample.textOffset() == sample.offset());

@@ -4,13 +4,13 @@ import dev.millrace.model.TaskResult;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Sorted lines, in one or more parts that follow each other. Immutable.
+/// A sequence of sorted lines, stored in one or more consecutive parts. Immutable.
 record SortedRun(List<Place> parts) {
-  /// The place of a part in the output of a stage.
+  /// The location of a part in the output of a stage.
   ///
-  /// @param task the task that wrote it
+  /// @param task the task that wrote the part
   /// @param number the index of the part in the task's state
-  /// @param offset the position of its first byte in the task's output
+  /// @param offset the position of the part's first byte in the task's output
   record Place(int task, int number, long offset, SortedPart part) {
     /// Returns this place with only the first sample, because there can be many.
     Place withoutSamples() {
@@ -36,9 +36,9 @@ record SortedRun(List<Place> parts) {
     return parts.stream().mapToInt(place -> place.part().longestBytes()).max().orElse(0);
   }
 
-  /// The runs that a stage wrote, without samples, in the order of the input. If the last line of a
-  /// run comes before the first line of the next one, both become one run. So sorted input is
-  /// recognized.
+  /// Returns the runs that a stage wrote, in input order and without their samples. If one run ends
+  /// before the next begins, the two are joined into a single run, which is how already sorted
+  /// input is recognized.
   ///
   /// @param unique whether only the first of equal lines is kept
   static List<SortedRun> of(List<TaskResult> results, boolean unique) {

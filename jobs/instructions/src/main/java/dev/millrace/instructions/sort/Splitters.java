@@ -18,12 +18,12 @@ final class Splitters {
 
   private Splitters() {}
 
-  /// The start of each range except the first. A line belongs to the range of the last splitter
-  /// that the line is not before.
+  /// Chooses the splitters, which mark the start of every range except the first. A line belongs to
+  /// the range of the last splitter that is at or before it.
   ///
-  /// @param runs with their samples
-  /// @param rangeBytes the size of a range
-  /// @param edge moves a sample to a place before it at which a range may start
+  /// @param runs the runs, including their samples
+  /// @param rangeBytes the target size of a range
+  /// @param edge maps a sample to a boundary at or before it at which a range may start
   static List<LinePrefix> choose(
       List<SortedRun> runs, long rangeBytes, UnaryOperator<LinePrefix> edge) {
     List<Weight> weights = new ArrayList<>();

@@ -1,6 +1,6 @@
 package dev.millrace.instructions.sort;
 
-/// A part of the line as text.
+/// The sort key that compares a range of the line as text.
 ///
 /// @param fold whether lower case counts as upper case
 record TextKey(LineEnds ends, KeyRange range, boolean fold) implements SortKey {

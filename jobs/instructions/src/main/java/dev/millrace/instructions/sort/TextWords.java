@@ -1,7 +1,7 @@
 package dev.millrace.instructions.sort;
 
-/// Words of text. A word has seven bytes of text, the first one highest, and in its lowest byte the
-/// number of bytes that are text.
+/// Encodes text as 64-bit sort words. A word holds seven bytes of text, with the first in the most
+/// significant position. Its lowest byte says how many of those bytes are text.
 ///
 /// ```
 /// "abc"        a b c 0 0 0 0 3
@@ -10,7 +10,7 @@ package dev.millrace.instructions.sort;
 /// "abcdefgh"   a b c d e f g 8    h 0 0 0 0 0 0 1
 /// ```
 ///
-/// The number distinguishes a text that ends from one that continues with NULs. The number 8 means
+/// The count distinguishes a text that ends from one that continues with NULs. A count of 8 means
 /// that more text follows.
 final class TextWords {
   /// The number of bytes of text in a word.
@@ -22,10 +22,7 @@ final class TextWords {
   private static final long LOWS = ~LineEnds.TOPS;
   private static final long FROM_A = LineEnds.ONES * (128 - 'a');
   private static final long AFTER_Z = LineEnds.ONES * (128 - 'z' - 1);
-  private static final int TOP_TO_CASE =
-      2; // the shift from the top bit of a byte to the bit that differs between upper and lower
-
-  // case
+  private static final int TOP_TO_CASE = 2; // shifts a byte's top bit to the ASCII case bit
 
   private TextWords() {}
 

@@ -14,7 +14,8 @@ record UnitKey(LineEnds ends, KeyRange range, NumberKey number, boolean fold) im
   private static final int MIDDLE = 16;
   private static final int UNIT_BITS = 4;
 
-  /// Bits that the last word of a number never has.
+  /// Low bits that never occur in the last word of a number, so that the unit word is not mistaken
+  /// for a last word.
   private static final long NOT_LAST = 8;
 
   private long unitWord(byte[] bytes, int start) {

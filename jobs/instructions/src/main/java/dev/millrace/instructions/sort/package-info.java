@@ -1,7 +1,8 @@
-/// The instruction `sort`, for inputs of any size in bounded memory.
+/// The `sort` instruction, an external merge sort for inputs of any size in bounded memory. Start
+/// with `SortInstruction` and `SortCall`.
 ///
-/// A piece is sorted in blocks. Each block becomes a *run*: a sorted part of the piece's output.
-/// The following stages merge the runs until one run is left, which is the answer. Each task of
+/// Each piece is sorted in blocks, and each block becomes a *run*: a sorted part of the piece's
+/// output. Later stages merge the runs until only one is left, which is the result. Each task in
 /// these stages merges one range of keys ([dev.millrace.instructions.sort.MergePlan]).
 ///
 /// ```
@@ -10,10 +11,10 @@
 /// last stage  task 0:  merge a…m of each     task 1:  merge m…z of each
 /// ```
 ///
-/// Lines are compared by *words* ([dev.millrace.instructions.sort.LineOrder]): a line is a sequence
-/// of 64-bit numbers that have the same order as the lines. Blocks are sorted with a radix sort
-/// that caches one word of each line. Runs are merged with a tree that compares the first words in
-/// which lines differ.
+/// Lines are compared by *words* ([dev.millrace.instructions.sort.LineOrder]): each line is encoded
+/// as a sequence of 64-bit numbers that sort in the same order as the lines. Blocks are sorted with
+/// a radix sort that caches one word of each line. Runs are merged with a tree that compares the
+/// first words in which lines differ.
 @NullMarked
 package dev.millrace.instructions.sort;
 

@@ -66,15 +66,15 @@ public final class LauncherMain {
     }
   }
 
-  /// With the mount option `hidepid`, the node can't see a launcher that isn't dumpable, and so
-  /// can't measure its descendants. Landlock then protects the launcher's memory alone, as it does
-  /// the node's.
+  /// Whether `/proc` is mounted with `hidepid`. The node then can't see a launcher that isn't
+  /// dumpable, and so couldn't measure its descendants. In that case only Landlock protects the
+  /// launcher's memory, as it does the node's.
   private static boolean procHidesProcesses() throws IOException {
     return Files.readAllLines(Path.of("/proc/self/mounts"), ISO_8859_1).stream()
         .anyMatch(mount -> mount.contains(" /proc proc ") && mount.contains("hidepid="));
   }
 
-  /// A failure is reported to the node, and ends the launcher.
+  /// Starts a program. A failure is reported to the node, and ends the launcher.
   private void start(Launch launch) throws IOException, InterruptedException {
     try {
       Landlock landlock = launch.landlockAbi() == 0 ? null : new Landlock(launch.landlockAbi());
@@ -119,15 +119,14 @@ public final class LauncherMain {
     }
   }
 
-  /// Returns when the kernel confirms that no descendant is left.
+  /// Kills all descendants, and returns when the kernel confirms that none is left.
   private static void killAll() {
     int reaped;
     while ((reaped = Native.call("waitpid", ANY_CHILD, 0, WALL | WNOHANG)) >= 0) {
       if (reaped == 0) {
-        // A child keeps its id until it is reaped, so no signal can hit a stranger. Its own
-        // children
-        // are adopted, and killed in the next round. Forking can't outrun a signal to a whole
-        // group.
+        // A child keeps its id until it is reaped, so no signal can hit an unrelated process. Its
+        // own children are adopted, and killed in the next round. Forking can't outrun a signal to
+        // a whole group.
         for (long child : ProcessTree.children(ProcessHandle.current().pid())) {
           int group = Native.call("getpgid", child);
           Native.call("kill", group > 1 ? -group : child, SIGKILL);

@@ -4,8 +4,8 @@ import dev.millrace.tables.Source;
 import java.lang.ref.WeakReference;
 import org.jspecify.annotations.Nullable;
 
-/// A small file that is read from its start several times. Its bytes are kept until the next
-/// garbage collection. Not thread-safe.
+/// Caches a small file that is read from the start several times. The bytes are held by a weak
+/// reference, so they last until the next garbage collection. Not thread-safe.
 final class CachedSource implements Source {
   private final Source file;
   private WeakReference<@Nullable Source> cache = new WeakReference<>(null);

@@ -2,7 +2,7 @@ package dev.millrace.sql.csv;
 
 /// The types that a column of a CSV file can have.
 enum CellType {
-  /// The type of a column without any value, which goes with every other.
+  /// The type of a column that has no values. It is compatible with every other type.
   UNKNOWN,
   BOOLEAN,
   BIGINT,

@@ -14,13 +14,14 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads single cells. Pure.
+/// Recognizes and converts the values of individual CSV cells. All methods are pure.
 final class Cells {
-  /// What stands for NULL in a column that is not text.
+  /// The strings that mean NULL in a column that is not text.
   static final List<String> MISSING =
       List.of("NA", "N/A", "n/a", "#N/A", "NULL", "null", "NaN", "nan", "None", "\\N", "-", "--");
 
-  /// The forms that DuckDB reads as they are. Both Java and DuckDB use these patterns.
+  /// Patterns for the ISO forms that DuckDB reads without conversion. They are evaluated by both
+  /// Java and DuckDB.
   static final String ISO_DATE = "\\d{4}-\\d\\d-\\d\\d";
 
   static final String ISO_TIME = "(?:[01]?\\d|2[0-3]):[0-5]\\d(?::[0-5]\\d(?:\\.\\d{1,6})?)?";
@@ -54,8 +55,8 @@ final class Cells {
         || (cell.length() <= 4 && !Character.isDigit(cell.charAt(0)) && MISSING.contains(cell));
   }
 
-  /// The number as DuckDB reads it, or null. Digits after a leading zero are a code, and not a
-  /// number.
+  /// Converts a cell to a number in DuckDB's syntax, or returns null if it is not a number. Digits
+  /// with a leading zero are treated as a code, not as a number.
   static @Nullable String number(String cell, char mark) {
     if (isPlainNumber(cell, mark)) {
       return cell.replace(mark, '.');
@@ -83,7 +84,7 @@ final class Cells {
         && INFINITE.matcher(cell).matches();
   }
 
-  /// Recognises most numbers without a pattern.
+  /// A fast path that recognizes most numbers without a regular expression.
   private static boolean isPlainNumber(String cell, char mark) {
     int first = cell.startsWith("-") ? 1 : 0;
     int point = cell.indexOf(mark);
@@ -96,7 +97,8 @@ final class Cells {
     return digits == 1 || (digits > 1 && cell.charAt(first) != '0');
   }
 
-  /// The type of what [#number] returns. A number that no type holds stays text.
+  /// Returns the type of a value from [#number]. A number that no numeric type can hold remains
+  /// text.
   static CellType typeOfNumber(@Nullable String number) {
     if (number == null || number.length() > MAX_CHARS) {
       return CellType.VARCHAR;
@@ -115,8 +117,9 @@ final class Cells {
         : CellType.VARCHAR;
   }
 
-  /// Whether a BIGINT keeps its digits as a DOUBLE. Some programs print a large DOUBLE with zeros
-  /// after its shortest digits, which loses nothing either.
+  /// Whether a BIGINT can be converted to DOUBLE without changing its digits. Some programs print a
+  /// large DOUBLE as its shortest digits padded with zeros, and converting such a number loses
+  /// nothing either.
   static boolean fitsDouble(String integer) {
     if (integer.length() <= DOUBLE_DIGITS) {
       return true;
@@ -142,7 +145,7 @@ final class Cells {
     return ISO.matcher(date).matches();
   }
 
-  /// Recognises the most common dates quickly. UNKNOWN for all other cells.
+  /// A fast path that recognizes the most common date formats. Returns UNKNOWN for all other cells.
   static CellType typeOfCommonDate(String cell) {
     boolean day = cell.length() == "2027-03-15".length();
     if (DateText.iso(day ? cell + "T00:00:00" : cell) == DateText.NONE) {
@@ -151,7 +154,8 @@ final class Cells {
     return day ? CellType.DATE : cell.endsWith("Z") ? CellType.TIMESTAMPTZ : CellType.TIMESTAMP;
   }
 
-  /// The date as DuckDB reads it, or null when it is not valid in this order.
+  /// Converts a date to DuckDB's syntax, or returns null if it is not valid in the given field
+  /// order.
   static @Nullable String date(String cell, TimeFormat order) {
     if (typeOfCommonDate(cell) != CellType.UNKNOWN) {
       return cell;

@@ -6,14 +6,15 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// How one file writes one column.
+/// Describes how the values of one column are written in one file.
 ///
-/// @param plain whether a [DirectScan] can read its cells
-/// @param filled whether none of its cells is empty
-/// @param trimmed whether its texts lose the spaces and single quotes around them
-/// @param longIntegers whether DOUBLE would change some of its whole numbers
-/// @param doubt the message for a query that uses the column, when its cells have two readings
-/// @param notes what a reader should know. Columns with the same note share it
+/// @param plain whether a [DirectScan] can read the column's cells
+/// @param filled whether the column has no empty cells
+/// @param trimmed whether spaces and single quotes around text values are removed
+/// @param longIntegers whether converting to DOUBLE would change some of the column's integers
+/// @param doubt if the cells are ambiguous, the error message for a query that uses the column
+/// @param notes remarks for the user about how the column is read. Identical notes from several
+///   columns are merged
 record ColumnFormat(
     CellType type,
     char mark,
@@ -24,7 +25,8 @@ record ColumnFormat(
     boolean longIntegers,
     Optional<String> doubt,
     List<String> notes) {
-  /// The cell as DuckDB reads it in a column of the type `target`, or null when it can't be read.
+  /// Converts a cell to DuckDB's syntax for a column of type `target`, or returns null if that is
+  /// not possible.
   @Nullable String convert(String written, CellType target) {
     String cell = Rows.trim(written);
     boolean missing = Cells.isMissing(cell);

@@ -13,16 +13,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Finds the type of a column from its cells in one file. Not thread-safe.
+/// Infers the type and format of a column from its cells in one file. Not thread-safe.
 final class ColumnSurvey {
-  /// After this many texts, further cells can't change what is said of the column.
+  /// After this many text values, further cells can't change the column's type or notes.
   private static final int ENOUGH_TEXTS = 20;
 
   private static final Pattern WITH_UNIT =
       Pattern.compile("\\p{Sc} ?-?[\\d.,]+|-?[\\d.,]+(?: ?[%\\p{Sc}]| [\\p{L}°/]{1,6})");
 
-  /// The number of a workbook's cell is never written so. Such a cell is a text, and as a number
-  /// the code `250.10` would equal `250.1`.
+  /// Matches number formats that a workbook's numeric cells never have. Such a cell must be text,
+  /// and converting it would make the code `250.10` equal to `250.1`.
   private static final Pattern NUMBER_AS_TEXT = Pattern.compile(".*(?:\\.(?:\\d*0)?|[eE].*)");
 
   private final CsvFile file;
@@ -30,7 +30,7 @@ final class ColumnSurvey {
   private final DateOrder order = new DateOrder();
   private final NumberSurvey numbers;
 
-  /// Every number counts as BIGINT here.
+  /// The type inferred so far. All numbers count as BIGINT until the decimal mark is decided.
   private CellType type = CellType.UNKNOWN;
 
   private long values;
@@ -48,7 +48,8 @@ final class ColumnSurvey {
   private long paddedLine;
   private boolean allPadded = true;
 
-  /// The length of all cells as they are written; 0 before the first, and -1 when they differ.
+  /// The common length of all cells as written; 0 before the first cell, and -1 if the lengths
+  /// differ.
   private int width;
 
   ColumnSurvey(CsvFile file, String name) {
@@ -120,7 +121,7 @@ final class ColumnSurvey {
     return values > 0 && texts == 1 && firstTextLine == line;
   }
 
-  /// The decimal mark that its own cells prove.
+  /// Returns the decimal mark, if this column's own cells determine it unambiguously.
   Optional<Character> provenMark() {
     return type.numeric() ? numbers.provenMark() : Optional.empty();
   }
@@ -129,7 +130,7 @@ final class ColumnSurvey {
     return numbers.mayBeLists();
   }
 
-  /// Whether other cells of the table decide how it is read.
+  /// Whether the column's decimal mark has to be inferred from other cells of the table.
   boolean dependsOnOthers() {
     return type.numeric() && numbers.isUnclear();
   }
@@ -243,7 +244,8 @@ final class ColumnSurvey {
         List.of("read as text, because " + why));
   }
 
-  /// Texts are trimmed only when the whole column shows that its writer pads them.
+  /// Builds the column's format. Text values are trimmed only if the whole column shows that the
+  /// program which wrote it pads its cells.
   private ColumnFormat format(
       CellType found, char mark, TimeFormat dateOrder, boolean plain, List<String> ofType) {
     List<String> notes = new ArrayList<>(ofType);

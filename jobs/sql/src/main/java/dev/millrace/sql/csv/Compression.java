@@ -15,9 +15,10 @@ public final class Compression {
     return TableFile.isGzip(file) ? "gzip" : TableFile.isZstd(file) ? "zstd" : "none";
   }
 
-  /// Reads a file of zstd to its end, because DuckDB takes a truncated one for whole.
+  /// Decompresses a zstd file to its end to verify it, because DuckDB treats a truncated file as
+  /// complete.
   ///
-  /// @throws BadRecording when it is damaged
+  /// @throws BadRecording if the file is damaged
   public static void requireWhole(Source file, Engine engine) {
     if (!TableFile.isZstd(file)) {
       return;

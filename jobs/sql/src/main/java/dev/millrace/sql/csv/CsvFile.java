@@ -23,20 +23,22 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// The rows of one text file or workbook. No row of data is left out, unless an answer says so.
-/// Each doubt is a [BadRecording]. Not thread-safe.
+/// Reads the header and rows of one delimited text file or workbook. No data row is skipped unless
+/// the user's answers request it. Any ambiguity is reported as a [BadRecording] that contains a
+/// question. Not thread-safe.
 final class CsvFile {
-  /// What Windows-1252 makes of Cyrillic, Greek or East Asian words, and of Polish ones.
+  /// Matches the garbled text that results from decoding Cyrillic, Greek, East Asian or Polish
+  /// words as Windows-1252.
   private static final Pattern GARBLED =
       Pattern.compile("[\\P{ASCII}&&[^–—…]]{4}|[£¥¯]\\p{L}{2}|\\p{L}[³¹¾¿]\\p{L}");
 
   private static final String ENCODINGS =
       "encoding=windows-1252 (Western Europe), windows-1250 (Central Europe), windows-1251 (Cyrillic), shift_jis or another";
 
-  /// Stands in the place of the separator.
+  /// The value of `separator` that marks a workbook.
   private static final String WORKBOOK = "xlsx";
 
-  /// Takes a row, which has at least one cell for each column.
+  /// Receives a row, which has at least one cell for each column.
   interface RowSink {
     void accept(Rows.Line row) throws IOException;
   }
@@ -54,9 +56,9 @@ final class CsvFile {
     Rows open() throws IOException;
   }
 
-  /// Reads the first rows.
+  /// Reads the first rows to determine the file's dialect and header.
   ///
-  /// @param check throws when the work has to stop
+  /// @param check a cancellation check, which throws when the work has to stop
   CsvFile(Source source, Answers answers, Runnable check) throws IOException {
     this.source = source;
     this.answers = answers;
@@ -68,7 +70,8 @@ final class CsvFile {
             answer(Question.SHEET));
     TableHead start = head(stated, check);
     separator = start.opener().dialect().separator().orElse(WORKBOOK);
-    // The opener of a workbook holds the whole file, and a table can have thousands of them.
+    // Don't keep a workbook's opener: it holds the whole file, and a table can consist of thousands
+    // of files.
     opening = isWorkbook() ? () -> TableFile.of(source, stated).open() : start.opener()::open;
     List<Rows.Line> head = start.rows();
     if (start.opener().guessesEncoding()) {
@@ -126,7 +129,8 @@ final class CsvFile {
         .equals("skip");
   }
 
-  /// Reads the rows of data, and returns whether there were no more than `mostRows`.
+  /// Passes up to `mostRows` data rows to `sink`, and returns whether the end of the file was
+  /// reached.
   boolean read(long mostRows, RowSink sink, Runnable check) throws IOException {
     int footer = answer(Question.FOOTER).map(Integer::parseInt).orElse(0);
     Deque<Rows.Line> held = new ArrayDeque<>();
@@ -137,7 +141,7 @@ final class CsvFile {
           check.run();
         }
         if (row.blank()) {
-          // DuckDB too leaves out empty lines, unless the table has one column.
+          // DuckDB also skips empty lines, unless the table has only one column.
           if (row.number() > header.lastLine()
               && (!row.text().isEmpty() || header.names().size() == 1)) {
             notes.add("empty rows are skipped");
@@ -240,13 +244,13 @@ final class CsvFile {
     return source;
   }
 
-  /// Whether its first row is its first line. DuckDB takes the kind of line ends from there, and
-  /// finds no rows when a cell has another kind.
+  /// Whether the first row occupies exactly the first line. DuckDB detects the line ending there,
+  /// and finds no rows if a cell in that row contains a different kind of line break.
   boolean beginsWithWholeRow() {
     return beginsWithWholeRow;
   }
 
-  /// What a reader should know of how the file was read. No note quotes a row.
+  /// Remarks for the user about how the file was read. No note quotes the contents of a row.
   Set<String> notes() {
     return notes;
   }

@@ -17,10 +17,10 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The names of a file's columns, and where its data begins.
+/// The column names of a file, and the line after which its data begins.
 ///
-/// @param written the cells of the header; none when the file has no header
-/// @param names distinct, whatever their case
+/// @param written the header's cells as written; empty if the file has no header
+/// @param names the column names, made unique regardless of case
 /// @param lastLine the number of the last line before the data, or 0
 record CsvHeader(List<String> written, List<String> names, long lastLine) {
   private static final int MAX_COLUMNS = 4096;
@@ -71,8 +71,9 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
         "header=" + first.number() + " or header=none");
   }
 
-  /// A row of the title that may be the header of a table whose last columns have no names. A
-  /// remark in such a column makes a row of data the first one of full width.
+  /// Looks for an earlier row that appears to be a title but may be the real header. This happens
+  /// if the table's last columns have no names: a remark in such a column makes a data row the
+  /// first row of full width.
   private static Optional<Rows.Line> earlierHeader(Rows.Line header, List<Rows.Line> rows) {
     int index = rows.indexOf(header);
     if (index == 0 || TableHead.followsGap(rows, index)) {
@@ -89,8 +90,8 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
         .findFirst();
   }
 
-  /// Whether a row that is not repeated has a gap above a column of values. The first column may be
-  /// an unnamed index.
+  /// Whether a row that does not recur has a missing cell above a column of numbers or dates. The
+  /// first column is ignored, because it may be an unnamed index.
   private static boolean lacksValues(Rows.Line row, List<Rows.Line> rows) {
     List<List<String>> data = after(row, rows).toList();
     return !data.contains(row.cells())
@@ -98,7 +99,8 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
             .anyMatch(i -> Cells.isMissing(row.cells().get(i)) && hasOnlyValues(data, i));
   }
 
-  /// The row under the header, if it has units or further names where all later rows have values.
+  /// Returns the row below the header if it appears to hold units or a second header, because it
+  /// has words where all later rows have values.
   Optional<Rows.Line> unitsRow(List<Rows.Line> rows) {
     return rows.stream()
         .filter(row -> row.number() > lastLine)
@@ -135,7 +137,8 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
     return TableStart.isValue(cell) || Cells.isInfinite(cell);
   }
 
-  /// Whether all later rows have one cell more, which is not just a separator at their end.
+  /// Whether all later rows have exactly one more cell than the header, and that cell is not merely
+  /// caused by a trailing separator.
   private static boolean lacksOneName(CsvFile file, Rows.Line header, List<Rows.Line> rows) {
     int width = header.cells().size() + 1;
     return !file.isWorkbook()
@@ -143,8 +146,9 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
         && after(header, rows).anyMatch(cells -> filledWidth(cells) == width);
   }
 
-  /// Whether the name that a header lacks is the first, as in the tables that R writes. It may also
-  /// be the last, or decimal commas may have split a number.
+  /// Decides whether the name missing from a header is the first one, as in tables that R writes
+  /// with row names. Alternatively, the last name may be missing, or decimal commas may have split
+  /// a number in two.
   private static boolean hasRowNames(CsvFile file, Rows.Line header, List<Rows.Line> rows) {
     List<Rows.Line> data = rows.stream().filter(row -> row.number() > header.number()).toList();
     boolean distinct =
@@ -176,7 +180,8 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
     return rows.stream().filter(row -> row.number() > header.number()).map(Rows.Line::cells);
   }
 
-  /// A column at the end without a name counts when it has content.
+  /// Builds the header from the given row. An unnamed trailing column is kept only if it has
+  /// content.
   private static CsvHeader at(CsvFile file, Rows.Line header, List<Rows.Line> rows) {
     List<String> cells = new ArrayList<>(header.cells());
     int used = after(header, rows).mapToInt(TableStart::filledWidth).max().orElse(1);
@@ -221,7 +226,7 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
     return names;
   }
 
-  /// A text that is equal for two names of one column.
+  /// Returns the case-insensitive key under which column names are compared.
   static String key(String name) {
     return name.toLowerCase(Locale.ROOT);
   }

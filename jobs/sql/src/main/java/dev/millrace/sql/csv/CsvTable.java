@@ -42,7 +42,7 @@ public final class CsvTable {
   private static final long LARGE_BYTES = ByteUnits.MIB;
   private static final long SAMPLE_ROWS = 2000;
 
-  /// Bounds the memory of the surveys: the columns of each file count.
+  /// Limits the total number of columns across all files, which bounds the memory of the surveys.
   private static final int MAX_COLUMNS = 400_000;
 
   /// DuckDB's reader needs larger buffers for rows beyond this length.
@@ -56,27 +56,27 @@ public final class CsvTable {
   private final Map<String, TableColumn> columns = new LinkedHashMap<>();
   private int surveyedColumns;
 
-  /// Makes a table without files.
   public CsvTable(Engine engine, Answers answers) {
     this.engine = engine;
     this.answers = answers;
   }
 
-  /// Whether the engine may have to open this file itself.
+  /// Whether a file is large enough that the engine may open it directly.
   public static boolean isLarge(Source file) {
     return file.sizeBytes() > LARGE_BYTES;
   }
 
-  /// The condition that a text is empty, or a mark such as `NA`.
+  /// Returns a SQL condition that is true if the expression `text` is empty or a missing-value
+  /// marker such as `NA`.
   public static String isMissing(String text) {
     return DirectScan.isAmong(
         "trim(" + text + ")", Stream.concat(Cells.MISSING.stream(), Stream.of("")).toList());
   }
 
-  /// Adds a file, and returns the names of its columns.
+  /// Surveys a file, adds it to the table, and returns its column names.
   ///
-  /// @param sampling whether a large file may be judged by its first rows
-  /// @throws BadRecording when its rows leave a doubt
+  /// @param sampling whether the types of a large file may be inferred from its first rows
+  /// @throws BadRecording if the file is ambiguous
   public List<String> add(Source source, boolean sampling) throws IOException {
     FileSurvey survey = survey(source, sampling);
     surveyedColumns += survey.columns().size();
@@ -90,7 +90,7 @@ public final class CsvTable {
     return survey.file().header().names();
   }
 
-  /// Gives each file's header as it is written, and the unique names of its columns.
+  /// Passes each file's header, as written, and its unique column names to `action`.
   public void forEachHeader(BiConsumer<List<String>, List<String>> action) {
     files.forEach(it -> action.accept(it.file().header().written(), it.file().header().names()));
   }
@@ -112,7 +112,8 @@ public final class CsvTable {
     return survey;
   }
 
-  /// Lets a number such as `1.250` mean the same in all files that are written alike.
+  /// Resolves ambiguous decimal marks across files, so that a number such as `1.250` means the same
+  /// in all files with the same format.
   private void agreeOnMarks() throws IOException {
     Map<List<String>, Set<Character>> proven = new HashMap<>();
     for (FileSurvey survey : files) {
@@ -142,10 +143,11 @@ public final class CsvTable {
     }
   }
 
-  /// Sends the rows that need it to a scratch file, and returns the query for all rows. Call it
-  /// once, after the last file.
+  /// Converts the files that DuckDB can't scan directly into one scratch file, and returns a query
+  /// for all rows of the table. Call this once, after adding the last file.
   ///
-  /// @param pathColumn the name of a further column with the [StoredName#path] of each row's file
+  /// @param pathColumn the name of an extra column that holds the [StoredName#path] of each row's
+  ///   file
   public String select(String scratchFile, Optional<String> pathColumn, TypeConflict.Choice choice)
       throws IOException {
     agreeOnMarks();
@@ -206,7 +208,7 @@ public final class CsvTable {
     return "SELECT " + cells + path + " FROM (" + union + ")";
   }
 
-  /// The columns, in lower case, that ask a question when they are read.
+  /// The lower-case names of the ambiguous columns, which raise a question when a query reads them.
   public Set<String> doubted() {
     return columns.values().stream()
         .filter(column -> column.doubt().isPresent())
@@ -214,7 +216,8 @@ public final class CsvTable {
         .collect(toSet());
   }
 
-  /// A doubt stops only a query that uses its column.
+  /// Returns the select-list item for a column. An ambiguous column raises its question only when a
+  /// query uses it.
   private static String named(String cell, TableColumn column) {
     return column
             .doubt()
@@ -272,7 +275,8 @@ public final class CsvTable {
         () -> {});
   }
 
-  /// Whether a query may succeed, or get a better message, when all rows are surveyed.
+  /// Whether surveying all rows, instead of a sample, might avoid this failure or produce a better
+  /// error message.
   public boolean mayExplain(Engine.Failure failure) {
     // house: DuckDB gives only words, from a process without a locale
     String message = String.valueOf(failure.getMessage());
@@ -286,7 +290,8 @@ public final class CsvTable {
             || (untyped && message.contains("VARCHAR")));
   }
 
-  /// Sentences that say how the files were read. Files with the same note share one.
+  /// Returns notes for the user about how the files were read. Identical notes from several files
+  /// are merged.
   public List<String> notes(String table) {
     List<String> notes = new ArrayList<>();
     for (TableColumn column : columns.values()) {
@@ -321,7 +326,8 @@ public final class CsvTable {
     return notes;
   }
 
-  /// What is said of a file's values does not hold in a column that the table makes text.
+  /// Returns a file's notes about its columns. Notes about typed values are dropped if the table as
+  /// a whole reads the column as text.
   private Stream<String> columnNotes(FileSurvey survey) {
     Map<String, List<String>> namesByNote = new LinkedHashMap<>();
     for (int i = 0; i < survey.columns().size(); i++) {

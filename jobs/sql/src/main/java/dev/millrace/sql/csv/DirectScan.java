@@ -15,15 +15,16 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Lets DuckDB read a large file itself, with the types of its first rows.
+/// Builds the SQL with which DuckDB reads a large CSV file directly, using the types inferred from
+/// its first rows.
 ///
-/// DuckDB reads all cells as text. Each cell that the query uses must then have the plain form of
-/// its type, or the query fails with [#MISFIT]. So a late fraction is not rounded, and a late `007`
-/// does not become 7.
+/// DuckDB reads all cells as text. Each cell that the query uses must then be in the plain form of
+/// its type, or the query fails with [#MISFIT]. This ensures that a fraction later in the file is
+/// not rounded, and that a later `007` does not become 7.
 final class DirectScan {
   static final String MISFIT = "a row differs from the first rows";
 
-  /// The options under which DuckDB guesses nothing.
+  /// The `read_csv` options that turn off all of DuckDB's auto-detection.
   static final String STRICT =
       "auto_detect = false, strict_mode = true, quote = '\"', escape = '\"', hive_partitioning = false";
 
@@ -34,7 +35,7 @@ final class DirectScan {
 
   private DirectScan() {}
 
-  /// Whether the first rows of a file promise that a scan will succeed.
+  /// Whether a file's first rows indicate that a direct scan will succeed.
   static boolean suits(FileSurvey survey) throws IOException {
     CsvFile file = survey.file();
     return file.separator().matches("[,;|\t]")
@@ -54,14 +55,15 @@ final class DirectScan {
     }
   }
 
-  /// A query around the list of its files. Files with equal forms share one scan.
+  /// A scan query, as the SQL before and after its list of files. Files with equal forms share one
+  /// scan.
   record Form(String head, String tail) {
     String over(List<String> files) {
       return head + SqlQuotes.files(files.stream().map(StoredName::path)) + tail;
     }
   }
 
-  /// A query for these columns and the name of the file.
+  /// Builds the query that selects the given table columns, followed by the file name.
   static Form form(FileSurvey survey, List<TableColumn> columns) {
     CsvFile file = survey.file();
     int[] positions = survey.positions(columns);
@@ -106,7 +108,8 @@ final class DirectScan {
         .collect(joining(", ", "{", "}"));
   }
 
-  /// The value of the cell `$c`, of which `$v` is the cast.
+  /// Returns a SQL template that validates a cell and yields its value. `$c` stands for the cell's
+  /// text, and `$v` for that text cast to its type.
   private static String checked(CellType type, ColumnFormat format) {
     String fits =
         switch (type) {
@@ -114,7 +117,7 @@ final class DirectScan {
           case VARCHAR -> "true";
           case BOOLEAN -> "lower($c) IN ('true', 'false')";
           case BIGINT -> "$v::VARCHAR = $c";
-          // Only the file's own fractions show its decimal mark.
+          // The decimal mark is known only if the file's own sample contained fractions.
           case DOUBLE ->
               format.type() != CellType.DOUBLE
                   ? "TRY_CAST($c AS BIGINT)::VARCHAR = $c AND " + EXACT
@@ -137,8 +140,8 @@ final class DirectScan {
     return "$v IS NOT NULL AND regexp_full_match($c, '" + pattern + "')";
   }
 
-  /// A condition that fails at an empty row, a repeated header, a footer and a row of sums,
-  /// whichever columns the query uses.
+  /// Returns a condition that raises an error on an empty row, a repeated header, a footer or a
+  /// totals row, regardless of which columns the query uses.
   private static String isData(FileSurvey survey) {
     List<String> filled =
         IntStream.range(0, survey.columns().size())
@@ -156,7 +159,8 @@ final class DirectScan {
         .formatted(SqlQuotes.string(Collections.min(labels)), whole, isAmong("c0", labels), FAIL);
   }
 
-  /// DuckDB would turn a long IN into a join.
+  /// Returns a membership test. It uses `list_contains`, because DuckDB would turn a long IN list
+  /// into a join.
   static String isAmong(String cell, List<String> texts) {
     return "list_contains("
         + texts.stream().map(SqlQuotes::string).collect(joining(", ", "[", "], "))

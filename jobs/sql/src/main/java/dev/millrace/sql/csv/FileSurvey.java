@@ -11,12 +11,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 
-/// A file with the formats of its columns.
+/// The result of scanning one file to infer the formats of its columns.
 ///
-/// @param whole whether all rows were seen
-/// @param marks the decimal marks that its columns prove, by their positions
-/// @param byListsOnly whether all of those columns may be lists
-/// @param unclear the columns whose decimal mark other files may decide, by their positions
+/// @param whole whether all rows were scanned, instead of a sample
+/// @param marks the decimal marks that are unambiguous, by column position
+/// @param byListsOnly whether all the columns in `marks` might contain lists instead of decimals
+/// @param unclear the columns whose decimal mark may have to be inferred from other files, by
+///   position
 record FileSurvey(
     CsvFile file,
     List<ColumnFormat> columns,
@@ -24,7 +25,7 @@ record FileSurvey(
     Map<Integer, Character> marks,
     boolean byListsOnly,
     Map<Integer, ColumnSurvey> unclear) {
-  /// How a spreadsheet's row of sums begins.
+  /// Labels that typically begin a spreadsheet's totals row.
   static final List<String> TOTALS =
       List.of(
           "Total",
@@ -72,10 +73,10 @@ record FileSurvey(
         unclear);
   }
 
-  /// Returns the survey of this file as a part of a table.
+  /// Returns this survey with its ambiguous decimal marks decided using the table's other files.
   ///
-  /// @param proven gives the marks that the table proves for the key of a column, in the files with
-  ///   a separator, or with the empty text in all files
+  /// @param proven takes a column key and a separator, and returns the unambiguous decimal marks of
+  ///   that column in the files with that separator. An empty separator means all files
   FileSurvey among(BiFunction<String, String, Set<Character>> proven) {
     List<ColumnFormat> decided = new ArrayList<>(columns);
     Set<Character> inFile = Set.copyOf(marks.values());

@@ -5,14 +5,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/// What the numbers of one column in one file show about how they are written. Not thread-safe.
+/// Infers the decimal mark and digit grouping from the numbers of one column in one file. Not
+/// thread-safe.
 final class NumberSurvey {
-  /// The decimal marks that other cells of the table prove.
+  /// The decimal marks that are unambiguous elsewhere in the table.
   ///
-  /// @param inFile by the other columns of the file
+  /// @param inFile the marks of the file's other columns
   /// @param byListsOnly whether all of those columns [may be lists][#mayBeLists]
-  /// @param inLikeFiles by the same column, in files with the same separator
-  /// @param inAllFiles by the same column, in any file
+  /// @param inLikeFiles the marks of the same column in files with the same separator
+  /// @param inAllFiles the marks of the same column in any file
   record Marks(
       Set<Character> inFile,
       boolean byListsOnly,
@@ -23,7 +24,8 @@ final class NumberSurvey {
   private final Occurrences points = new Occurrences();
   private final Occurrences commas = new Occurrences();
 
-  /// Numbers such as `12.500`, whose mark may also group thousands.
+  /// Numbers such as `12.500`, in which the punctuation may be either a decimal mark or a thousands
+  /// separator.
   private final Occurrences unclear = new Occurrences();
 
   private CellType withPoint = CellType.UNKNOWN;
@@ -49,7 +51,7 @@ final class NumberSurvey {
     this.separator = separator;
   }
 
-  /// Returns whether the cell is a number with either mark.
+  /// Records a cell, and returns whether it is a number under either decimal mark.
   boolean add(long line, String cell) {
     String point = Cells.number(cell, '.');
     String comma = Cells.number(cell, ',');
@@ -87,8 +89,8 @@ final class NumberSurvey {
     return true;
   }
 
-  /// Why these whole numbers may be telephone numbers, addresses or lists. Nothing in the column
-  /// shows a quantity then.
+  /// Returns a reason to treat these integers as codes, such as telephone numbers, addresses or
+  /// lists. This applies only if nothing in the column indicates a quantity.
   Optional<String> whyCodes() {
     if (withPoint == CellType.DOUBLE || withComma == CellType.DOUBLE) {
       return Optional.empty();
@@ -101,7 +103,8 @@ final class NumberSurvey {
         : Optional.empty();
   }
 
-  /// The decimal mark, if only one fits all cells. Between commas, `"1,3"` may be a list.
+  /// Returns the decimal mark if only one fits all cells. A comma is not accepted in a
+  /// comma-separated file, where `"1,3"` may be a list.
   Optional<Character> provenMark() {
     if (withPoint.numeric() == withComma.numeric() || whyCodes().isPresent()) {
       return Optional.empty();
@@ -112,7 +115,7 @@ final class NumberSurvey {
     return separator.equals(",") ? Optional.empty() : Optional.of(',');
   }
 
-  /// Whether each cell may list the ticked choices of a form, as `2` and `1,3` do.
+  /// Whether every cell could be a list of the options ticked on a form, such as `2` or `1,3`.
   boolean mayBeLists() {
     return onlyLists;
   }
@@ -122,7 +125,7 @@ final class NumberSurvey {
     return unclear.count() > 0 && points.count() + commas.count() == 0;
   }
 
-  /// The decimal mark, or nothing when the user has to say it.
+  /// Decides the decimal mark, or returns empty if the user must be asked.
   Optional<Character> mark(Marks others) {
     if (!isUnclear()) {
       return points.count() + commas.count() == 0 ? Optional.of('.') : provenMark();
@@ -136,7 +139,8 @@ final class NumberSurvey {
     boolean commaElsewhere = others.inFile().contains(',') || others.inAllFiles().contains(',');
     boolean pointElsewhere = others.inFile().contains('.') || others.inAllFiles().contains('.');
     if (unclearPoint) {
-      // This is DuckDB's reading, so it needs no proof, unless something speaks against it.
+      // DuckDB also reads a point as the decimal mark, so accept it unless there is evidence
+      // against it.
       boolean usual =
           separator.equals(",") || (!commaElsewhere && (pointElsewhere || !separator.equals(";")));
       return usual ? Optional.of('.') : Optional.empty();
@@ -147,13 +151,14 @@ final class NumberSurvey {
     if (pointElsewhere) {
       return Optional.of('.');
     }
-    // Another column with commas may be one of lists, so the separator has to agree. If it looks
-    // like one, it does not outweigh `521` beside `2,722`, which suggests thousands.
+    // Another column with commas may contain lists, so also require a semicolon separator. If that
+    // column does look like lists, it does not outweigh `521` next to `2,722`, which suggests
+    // thousands.
     boolean weak = others.byListsOnly() && hundreds;
     return separator.equals(";") && !weak ? Optional.of(',') : Optional.empty();
   }
 
-  /// Why [#mark] has no result.
+  /// Explains to the user why [#mark] could not decide.
   String question() {
     if (isUnclear()) {
       return unclear.place() + ", whose mark may be a decimal mark or may group thousands";
@@ -167,7 +172,7 @@ final class NumberSurvey {
     return mark == '.' ? withPoint : withComma;
   }
 
-  /// Whether some numbers have groups of thousands under this decimal mark.
+  /// Whether some numbers contain thousands separators, assuming this decimal mark.
   boolean hasGroups(char mark) {
     return mark == '.' ? groupsWithPoint : groupsWithComma;
   }

@@ -5,10 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// A column over all files of a table.
+/// A column of a table, merged across all of the table's files.
 ///
-/// @param files how many files have it
-/// @param mixed whether the files give it types that only text can hold together
+/// @param files the number of files that have the column
+/// @param mixed whether its types in different files have no common type other than text
 /// @param doubt see [ColumnFormat#doubt]
 record TableColumn(String name, CellType type, int files, boolean mixed, Optional<String> doubt) {
   TableColumn and(TableColumn other) {
@@ -23,9 +23,9 @@ record TableColumn(String name, CellType type, int files, boolean mixed, Optiona
         both == CellType.VARCHAR ? Optional.empty() : doubt.or(other::doubt));
   }
 
-  /// Returns the column after the answer to a [TypeConflict] among its files.
+  /// Returns this column with the user's choice applied to any [TypeConflict] among its files.
   ///
-  /// @param formats by the labels of the files that have values in it
+  /// @param formats the column's format in each file that has values in it, by file label
   TableColumn settled(Map<String, ColumnFormat> formats, TypeConflict.Choice choice) {
     boolean zones = mixed && formats.values().stream().allMatch(it -> it.type().dated());
     Predicate<ColumnFormat> changes =
@@ -55,7 +55,8 @@ record TableColumn(String name, CellType type, int files, boolean mixed, Optiona
     };
   }
 
-  /// The type in which its cells reach the engine.
+  /// The type in which the column's cells are passed to the engine. An ambiguous column is passed
+  /// as text.
   CellType sentAs() {
     return doubt.isPresent() ? CellType.VARCHAR : type;
   }

@@ -20,19 +20,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// The worker's connection to an [EngineMain], whose answers it does not trust to be short. An
-/// `IOException` means that the process has ended. Not thread-safe.
+/// The worker's connection to the DuckDB process ([EngineMain]). The process is not trusted, so the
+/// size of its responses is limited. An `IOException` means that the process has exited. Not
+/// thread-safe.
 public final class Engine {
   /// The only folder in which DuckDB may write.
   public static final String SCRATCH = EngineMain.SCRATCH;
 
-  /// The most characters of a text in an answer.
+  /// The maximum length of a string in a response, in characters.
   public static final int MAX_CHARS = EngineMain.MAX_CHARS;
 
   private static final int MAX_ANSWER_BYTES = 1 << 20;
   private static final int BUFFER_BYTES = 1 << 16;
 
-  /// A request that the engine has refused, with its message.
+  /// Thrown when the engine rejects a request. It carries the engine's error message.
   public static final class Failure extends RuntimeException {
     private Failure(String message) {
       super(message);
@@ -53,7 +54,7 @@ public final class Engine {
     answers = new DataInputStream(new BufferedInputStream(stdout, BUFFER_BYTES));
   }
 
-  /// Limits DuckDB to the inputs and the scratch folder, for good.
+  /// Permanently restricts DuckDB's file access to the inputs and the scratch folder.
   public void confine() throws IOException {
     execute(
         "SET TimeZone = 'UTC'; SET allowed_directories = ['mr:/', '"
@@ -61,7 +62,8 @@ public final class Engine {
             + "']; SET allowed_configs = ['TimeZone']; SET enable_external_access = false; SET lock_configuration = true");
   }
 
-  /// Fails when the process has ended, for example at its time limit.
+  /// Checks that the process is still running, and throws if it has exited, for example at its time
+  /// limit.
   public void ping() {
     try {
       requests.write(EngineMain.PING);
@@ -100,14 +102,14 @@ public final class Engine {
     return answer();
   }
 
-  /// The first two cells of each row of a small result. The query begins with `SELECT` or
-  /// `EXPLAIN`, and a cell is cut after [#MAX_CHARS].
+  /// Runs a query with a small result, and returns the first two cells of each row. The query must
+  /// begin with `SELECT` or `EXPLAIN`. Cells are truncated to [#MAX_CHARS].
   public List<Map.Entry<String, String>> pairs(String query) throws IOException {
     request(EngineMain.EXECUTE, query);
     return answer().stream().map(row -> Map.entry(row.name(), row.type())).toList();
   }
 
-  /// Makes a file below [#SCRATCH].
+  /// Creates a file under [#SCRATCH].
   public void write(String path, Content content) throws IOException {
     request(EngineMain.WRITE, path);
     content.writeTo(
@@ -124,7 +126,7 @@ public final class Engine {
     answer();
   }
 
-  /// Copies a file from below [#SCRATCH].
+  /// Copies a file under [#SCRATCH] to `sink`.
   public void read(String path, OutputStream sink) throws IOException {
     request(EngineMain.READ, path);
     requests.flush();

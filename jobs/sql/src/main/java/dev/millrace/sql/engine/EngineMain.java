@@ -21,11 +21,12 @@ import java.sql.Statement;
 import java.util.Properties;
 import org.duckdb.DuckDBConnection;
 
-/// The process in the sandbox. It answers the requests of an [Engine] until its input ends. It uses
-/// only the JDK and DuckDB, and decides nothing, so that it starts quickly.
+/// The main class of the sandboxed DuckDB process. It serves requests from an [Engine] until its
+/// standard input ends. So that it starts quickly, it uses only the JDK and DuckDB, and makes no
+/// decisions of its own.
 ///
 /// ```
-/// request                     answer
+/// request                     response
 /// PING
 /// EXECUTE  statement          (ROW first-cell second-cell)…  DONE or FAILED message
 /// BIND     statement  value   DONE or FAILED message
@@ -33,7 +34,7 @@ import org.duckdb.DuckDBConnection;
 /// READ     name               length of eight bytes, content
 /// ```
 ///
-/// A length of four bytes precedes each text and block.
+/// Each string and block is preceded by a four-byte length.
 public final class EngineMain {
   static final int PING = 0;
   static final int EXECUTE = 1;
@@ -47,12 +48,13 @@ public final class EngineMain {
   /// The folder of scratch files, relative to the working folder.
   static final String SCRATCH = "scratch/";
 
-  /// The most characters of a text in an answer.
+  /// The maximum length of a string in a response, in characters.
   static final int MAX_CHARS = 1 << 14;
 
   private static final String WARM_UP_FILE = SCRATCH + "warm-up";
 
-  /// Statements that load the code and the tables that most queries need, and leave nothing.
+  /// Statements that preload the code and tables that most queries need, without leaving any state
+  /// behind.
   private static final String[] WARM_UP = {
     "SET TimeZone = 'UTC'",
     "COPY (SELECT 1 a) TO '" + WARM_UP_FILE + "' (FORMAT csv)",
@@ -68,7 +70,7 @@ public final class EngineMain {
 
   private EngineMain() {}
 
-  /// Takes DuckDB's settings as pairs of name and value.
+  /// Runs the engine. The arguments are DuckDB settings, as alternating names and values.
   public static void main(String[] settings) throws Exception {
     Files.createDirectory(Path.of(SCRATCH));
     String inputs = System.getenv(Subprocess.INPUTS); // house: the sandbox sets it
@@ -87,7 +89,7 @@ public final class EngineMain {
     Runtime.getRuntime().halt(0); // house: nothing is left to save
   }
 
-  /// Uses the time until the first request.
+  /// Runs the warm-up statements while waiting for the first request.
   private void warmUp(Connection database) throws IOException {
     for (String sql : WARM_UP) {
       if (in.available() > 0) {

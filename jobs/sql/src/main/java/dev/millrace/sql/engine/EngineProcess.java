@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.duckdb.DuckDBConnection;
 
-/// The command and the files that start an [EngineMain].
+/// Builds the command line and the set of files needed to start an [EngineMain] in the sandbox.
 public final class EngineProcess {
   /// The memory of the JVM and of DuckDB's code, which DuckDB does not count.
   private static final long OVERHEAD_BYTES = 96 * ByteUnits.MIB;
@@ -37,7 +37,7 @@ public final class EngineProcess {
 
   private EngineProcess() {}
 
-  /// A process with one thread for each core of its limits.
+  /// Describes an engine process that has one thread for each core in `limits`.
   public static Subprocess of(Map<String, StoredFile> inputs, TaskLimits limits)
       throws IOException {
     List<String> command = new ArrayList<>(List.of(JAVA.split(" ")));

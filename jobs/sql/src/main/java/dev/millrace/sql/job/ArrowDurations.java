@@ -20,17 +20,19 @@ import java.util.Set;
 ///
 /// That schema is a FlatBuffer, see `Message.fbs` and `Schema.fbs` of the Arrow format. Used once.
 final class ArrowDurations {
-  /// The key of the schema in Thrift's compact protocol, up to the length of its value.
+  /// The Arrow schema's metadata key as encoded in Thrift's compact protocol, up to the length of
+  /// its value.
   private static final String KEY = "\u0018\fARROW:schema\u0018";
 
-  /// The schema follows the row groups, so the end of a larger footer has it.
+  /// How much of a large footer is read. The schema follows the row group metadata, so it is near
+  /// the footer's end.
   private static final int FOOTER_BYTES = 8 << 20;
 
   private static final int TRAILER_BYTES = 8;
   private static final int MAX_FIELDS = 200_000;
   private static final int MAX_DEPTH = 100;
 
-  // The positions of fields in their tables.
+  // The field indexes in the FlatBuffer tables.
   private static final int MESSAGE_HEADER = 2;
   private static final int SCHEMA_FIELDS = 1;
   private static final int FIELD_NAME = 0;
@@ -53,7 +55,7 @@ final class ArrowDurations {
     this.buffer = buffer;
   }
 
-  /// The units per second of each duration, by its path as in [SqlType].
+  /// Returns the number of units per second for each duration column, keyed by its [SqlType] path.
   static Map<List<String>, Long> of(Source file) {
     String footer = footer(file);
     int at = footer.lastIndexOf(KEY);
@@ -93,7 +95,8 @@ final class ArrowDurations {
     return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  /// A length precedes the message, and since Arrow 0.15 a marker precedes that.
+  /// Parses the schema message. It is preceded by its length and, since Arrow 0.15, by a marker
+  /// before the length.
   private Map<List<String>, Long> read() {
     int message = follow(buffer.getInt(0) == -1 ? 2 * Integer.BYTES : Integer.BYTES);
     addAll(slot(follow(slot(message, MESSAGE_HEADER)), SCHEMA_FIELDS), List.of(), true);
@@ -132,7 +135,8 @@ final class ArrowDurations {
     return position + buffer.getInt(position);
   }
 
-  /// The position of a field of a table, or 0 when it has its default.
+  /// Returns the position of a field in a FlatBuffer table, or 0 if the field has its default
+  /// value.
   private int slot(int table, int index) {
     int offsets = table - buffer.getInt(table);
     int entry = Short.BYTES * (index + 2);

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 record DeltaCheckpoints(Engine engine) {
   private static final String SCRATCH_FILE = Engine.SCRATCH + "checkpoint.json";
 
-  /// Bounds the worker's heap. A file takes a few hundred bytes.
+  /// Bounds the worker's heap usage. Each data file of the table takes a few hundred bytes of JSON.
   private static final int MAX_JSON_BYTES = 32 << 20;
 
   Source asJson(Source checkpoint) throws IOException {

@@ -36,9 +36,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Replays the logs of Delta tables, whose folders also hold the files that were replaced. See
-/// "Delta Transaction Log Protocol", the actions `add`, `remove`, `metaData`, `protocol` and
-/// `sidecar`. Used for one name.
+/// Replays the transaction logs of Delta tables to find their current files, since a table's folder
+/// also holds files that have been replaced. See the actions `add`, `remove`, `metaData`,
+/// `protocol` and `sidecar` in "Delta Transaction Log Protocol". An instance handles one table name
+/// in a query.
 final class DeltaLog {
   private static final Pattern LOG = Pattern.compile("(?s)(.*/|)_delta_log/.*");
 
@@ -78,10 +79,10 @@ final class DeltaLog {
       JsonNode metadata,
       JsonNode schema) {}
 
-  /// Returns the files without the logs, and without the files that a log does not count. If no row
-  /// is left and no log has a schema, one replaced file stays, for its columns.
+  /// Filters out the log files, and the data files that are not in their table's current version.
+  /// If no rows remain and no log has a schema, one replaced file is kept to supply the columns.
   ///
-  /// @throws BadRecording when a log needs more than this class knows
+  /// @throws BadRecording if a log uses features that this class does not support
   List<Source> currentFiles(List<Source> files) throws IOException {
     List<Source> current = new ArrayList<>(files);
     // An outer table comes first, and leaves out any table in its folder, as other readers do.
@@ -135,8 +136,8 @@ final class DeltaLog {
                 .equals(Optional.of(root)));
   }
 
-  /// Whether a log decides about the files that the name finds in its table's folder. It doesn't if
-  /// the name is inside a subfolder that the table has never used, such as `exports/`.
+  /// Whether a table's log determines which of the matching files are read. It does not if the name
+  /// refers to a subfolder that the table has never used, such as `exports/`.
   private boolean applies(
       String root, List<Source> files, Snapshot snapshot, boolean wholeHistory) {
     StoredName name = table.name();
@@ -190,7 +191,8 @@ final class DeltaLog {
     return file.name().endsWith(".parquet") && !LOG.matcher(file.name()).matches();
   }
 
-  /// `'{}'` does not say which folder was named, so its files have to.
+  /// Returns the folder within the table that the query refers to. `'{}'` names no folder, so in
+  /// that case it is derived from the input files.
   private String namedPart(String root, List<Source> files) {
     String common =
         KeyPaths.commonParent(
@@ -215,7 +217,8 @@ final class DeltaLog {
     return partitions;
   }
 
-  /// Adds the columns that the schema has got since the files were written.
+  /// Extends the query `rows` with NULL columns for those that were added to the schema after the
+  /// files were written.
   String completed(String rows, Engine engine) throws IOException {
     var cells = new StringJoiner(", ").add("*");
     if (!columns.isEmpty()) {
@@ -229,7 +232,7 @@ final class DeltaLog {
     return "SELECT " + cells + " FROM (" + rows + ")" + (empty ? " LIMIT 0" : "");
   }
 
-  /// Returns a query that has the columns of the schema and one further cell, but no rows.
+  /// Returns a query that has the schema's columns and one extra column, but no rows.
   String withoutRows(String furtherCell) {
     var cells = new StringJoiner(", ");
     for (Map<String, String> types : List.of(columns, partitions)) {

@@ -13,10 +13,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Turns DuckDB's messages into failures of a task, with a remedy that works here.
+/// Translates DuckDB's error messages into task failures, with advice that applies to Millrace.
 ///
-/// A message has the form `CLASS Error: REASON`, and quotes the query and the data. Every pattern
-/// must therefore match from the start of the message, or a user's text could select it.
+/// A message has the form `CLASS Error: REASON`, and may quote the query and the data. Every
+/// pattern must therefore be anchored at the start of the message. Otherwise, text supplied by the
+/// user could trigger it.
 final class EngineErrors {
   private static final int MAX_CHARS = 800;
 
@@ -24,7 +25,7 @@ final class EngineErrors {
   private static final Pattern WRAPPER =
       Pattern.compile("^[\\w.: ]*?pending query result\\s*Error: ");
 
-  /// The line that DuckDB quotes, and the marks below it.
+  /// Matches the line that DuckDB quotes and the carets below it.
   private static final Pattern EXCERPT = Pattern.compile("(?m)^LINE \\d+: (.*)\\n( *)(\\^+)");
 
   /// The most common mistakes in plain words.
@@ -90,7 +91,7 @@ final class EngineErrors {
         Pattern.compile("^(?:Binder|Parser|Catalog) Error: [\\w ]*?" + pattern + "$"), words);
   }
 
-  /// Whether a query has failed for want of the column `filename`.
+  /// Whether a query failed because the `filename` column was missing.
   static boolean missesFilename(Engine.Failure failure) {
     return MISSING_FILENAME.matcher(unwrapped(failure)).lookingAt();
   }
@@ -105,7 +106,8 @@ final class EngineErrors {
     return explain(unwrapped(failure), sql);
   }
 
-  /// @param message DuckDB's message, from the class of the error on
+  /// @param message DuckDB's message without the driver's prefix, so that it begins with the error
+  ///   class
   static MillraceException explain(String message, String sql) {
     if (SCRATCH_FULL.matcher(message).lookingAt()) {
       return limit("scratch", "its scratch space is full");
@@ -113,7 +115,8 @@ final class EngineErrors {
     if (message.startsWith("Out of Memory Error")) {
       return limit("memory", "it needs more memory");
     }
-    // After an empty line, DuckDB quotes the statement with what was put around the query.
+    // Drop the text after the first empty line. It quotes the statement, including the SQL that
+    // Millrace wrapped around the query.
     String whole = message.split("\\n\\n|\\nLINE \\d", 2)[0].strip().replaceAll("\\s+", " ");
     boolean own = whole.startsWith(INVALID_INPUT + SqlQuotes.QUESTION);
     String reason =

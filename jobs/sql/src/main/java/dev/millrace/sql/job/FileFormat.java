@@ -14,7 +14,7 @@ enum FileFormat {
 
   private static final int HEAD_BYTES = 16;
 
-  /// The ending of its name decides, or else its first bytes.
+  /// Detects a file's format from its extension, or failing that from its first bytes.
   static FileFormat of(Source file) {
     if (file.name().matches("(?is).*\\.(?:parquet|parq|pq)")) {
       return PARQUET;

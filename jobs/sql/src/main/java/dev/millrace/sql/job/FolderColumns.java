@@ -14,7 +14,8 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The columns that folders such as `ward=A/` give to the files below them. Immutable.
+/// Derives columns from Hive-style partition folders such as `ward=A/`, for the files under them.
+/// Immutable.
 final class FolderColumns {
   private static final Pattern FOLDER = Pattern.compile("(?<=/)([^/=]+)=([^/=]*)(?=/)");
   private static final List<String> NULLS = List.of("", "NULL", "__HIVE_DEFAULT_PARTITION__");
@@ -38,10 +39,11 @@ final class FolderColumns {
     return values.isEmpty();
   }
 
-  /// The cells to select. DuckDB opens only the files that a condition on them lets pass.
+  /// Returns the select-list items for these columns. If a query filters on them, DuckDB opens only
+  /// the files that match.
   ///
-  /// @param path the quoted column with the path of each row's file
-  /// @param taken the files' own columns in lower case, which a folder never replaces
+  /// @param path the quoted name of the column that holds the path of each row's file
+  /// @param taken the files' own column names in lower case, which a folder never overrides
   List<String> cells(String path, Set<String> taken, Consumer<String> notes) {
     List<String> cells = new ArrayList<>();
     Set<String> names = new HashSet<>(taken);
@@ -56,7 +58,7 @@ final class FolderColumns {
       String pattern = SqlQuotes.string("(?s).*/" + Pattern.quote(name) + "=([^/=]*)/");
       String value = "regexp_extract(" + path + ", " + pattern + ", 1)";
       for (String none : NULLS) {
-        // In a Delta table, NULL is a word like any other.
+        // In a Delta table, the folder value NULL is an ordinary string.
         if (!none.equals("NULL") || !declared.containsKey(name)) {
           value = "nullif(" + value + ", " + SqlQuotes.string(none) + ")";
         }

@@ -45,11 +45,12 @@ final class JsonTable {
   private static final String ZONED = DAY + TIME + "(?:Z|[-+]\\d\\d(?::?\\d\\d)?)";
   private static final Pattern ISO = Pattern.compile(LOCAL + "|" + ZONED);
 
-  /// DuckDB would choose an order of day, month and year for such a time.
+  /// Matches timestamps for which DuckDB would guess the order of day, month and year.
   private static final Pattern UNCLEAR_TIME =
       Pattern.compile("\\d\\d?[-/.]\\d\\d?[-/.]\\d{1,4}[T ]\\d\\d?:.*");
 
-  /// Whether the text `$` is an integer that is neither a DOUBLE nor the shortest digits of one.
+  /// A SQL condition that is true if the text `$` is an integer which is neither exactly a DOUBLE
+  /// nor the shortest decimal form of one.
   private static final String LOSES_DIGITS =
       "CASE WHEN strlen($) > 15 AND regexp_full_match($, '-?\\d+') THEN printf('%.0f', $::DOUBLE) <> $"
           + " AND rtrim(regexp_replace($::DOUBLE::VARCHAR, '\\.|e.*', '', 'g'), '0') <> rtrim($, '0') END";
@@ -61,7 +62,8 @@ final class JsonTable {
   /// The [StoredName#path] of each file, by the path at which DuckDB reads it.
   private final Map<String, String> paths = new LinkedHashMap<>();
 
-  /// Whether all texts of a field in the first rows are ISO dates or times, for each file.
+  /// Records, for each file and field, whether all of the field's strings in the first rows are ISO
+  /// dates or timestamps.
   private final Map<String, Map<String, Boolean>> isoFields = new HashMap<>();
 
   private boolean unclearTimes;
@@ -75,7 +77,7 @@ final class JsonTable {
   /// Whether some values have no common type, which may be because the files differ.
   private boolean mixed;
 
-  /// @param scratch begins the names of its scratch files
+  /// @param scratch the prefix for the names of this table's scratch files
   JsonTable(Engine engine, String scratch, TypeConflict.Choice choice) {
     this.choice = choice;
     this.engine = engine;
@@ -104,7 +106,8 @@ final class JsonTable {
         }
       }
     } catch (JacksonException _) {
-      // DuckDB accepts more than this parser, and names the place of a fault.
+      // Ignore the error: DuckDB accepts more than this parser does, and reports the position of
+      // real syntax errors.
     } catch (IOException _) {
       throw TableFile.damaged(file.name());
     }
@@ -118,7 +121,7 @@ final class JsonTable {
             || (context.getParent().inArray() && context.getParent().getParent().inRoot()));
   }
 
-  /// DuckDB has no bzip2.
+  /// Recompresses a bzip2 file as a zstd scratch file, because DuckDB can't read bzip2.
   private String recompressed(Source file) throws IOException {
     String copy = scratch + "-" + paths.size() + ".json.zst";
     engine.write(
@@ -135,9 +138,10 @@ final class JsonTable {
     return copy;
   }
 
-  /// The files as one part, or as several when their types may differ.
+  /// Returns the files as one part, or as several parts if their types may differ.
   ///
-  /// @param pathColumn the name of a further column with the [StoredName#path] of each row's file
+  /// @param pathColumn the name of an extra column that holds the [StoredName#path] of each row's
+  ///   file
   List<TablePart> parts(Optional<String> pathColumn, Consumer<String> notes) throws IOException {
     List<String> all = List.copyOf(paths.keySet());
     List<String> said = new ArrayList<>();
@@ -166,7 +170,8 @@ final class JsonTable {
     return parts;
   }
 
-  /// After [#parts], gives each part's fields as they are written, and the names of its columns.
+  /// Passes each part's field names, as written, and its column names to `action`. Call this after
+  /// [#parts].
   void forEachHeader(BiConsumer<List<String>, List<String>> action) {
     headers.forEach(
         names -> action.accept(names.stream().map(name -> written(name, names)).toList(), names));
@@ -220,7 +225,8 @@ final class JsonTable {
         rounded.stream().map(List::getFirst).collect(toSet()));
   }
 
-  /// The paths at which DuckDB has chosen DOUBLE for integers that it does not hold.
+  /// Returns the paths at which DuckDB has inferred DOUBLE for integers that a DOUBLE can't hold
+  /// exactly.
   private Set<List<String>> rounded(List<String> files, SqlType rows) throws IOException {
     Map<List<String>, String> kinds = rows.kinds();
     kinds.values().removeIf(kind -> !kind.equals("DOUBLE"));
@@ -243,7 +249,8 @@ final class JsonTable {
         .collect(toSet());
   }
 
-  /// DuckDB gives the one column `json` for values that are not objects.
+  /// Builds the `read_json` options that declare the column types. For values that are not objects,
+  /// DuckDB returns a single column named `json`.
   private String declared(SqlType rows, Set<List<String>> texts) {
     boolean records = !sampledFields.isEmpty() || !rows.children().keySet().equals(Set.of("json"));
     return ", records = %s, columns = {%s}".formatted(records, rows.declaration(texts));
@@ -300,9 +307,8 @@ final class JsonTable {
                   : " has ISO times, which are read as " + type));
       return name + "::" + type;
     }
-    // DuckDB takes 25-03-26 for a day of the year 25. Only the first day of the year 1 passes,
-    // which
-    // programs write for "never".
+    // DuckDB reads 25-03-26 as a date in the year 25, so reject years below 100. The exception is
+    // 0001-01-01, which programs write to mean "never".
     String doubt =
         "column %s has years of two digits: give their order, as in read_json('mr://…', dateformat = '%%d-%%m-%%y')"
             .formatted(column.name());
@@ -312,7 +318,8 @@ final class JsonTable {
         : name;
   }
 
-  /// Checks all values of a column. DuckDB leaves times as text when only some have a fraction.
+  /// Determines a text column's timestamp type by checking all its values. DuckDB leaves timestamps
+  /// as text when only some of them have fractional seconds.
   private String typeOfTimes(String column, String call) throws IOException {
     String all =
         "bool_and(%1$s IS NULL OR (regexp_full_match(%1$s, '%2$s') AND try_cast(%1$s AS TIMESTAMPTZ) IS NOT NULL))";

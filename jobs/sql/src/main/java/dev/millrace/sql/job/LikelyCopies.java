@@ -17,20 +17,22 @@ import java.util.regex.Pattern;
 final class LikelyCopies {
   private static final int COMPARED_BYTES = 1 << 16;
 
-  /// The marks of backups, and the endings of formats into which a file may have been converted.
+  /// Matches backup markers in file names, and the extensions of formats that a file may have been
+  /// converted to.
   private static final Pattern SAME_ROWS =
       Pattern.compile(
           "(?i)^copy of |(?:[._]| - | |-)(?:bak|bkp?|backup|copy|kopie|copie)(?:[-_. ]?\\(?\\d[-\\d]*\\)?)?(?=\\.|$)"
               + "|\\.(?:old|orig|save|prev|[ct]sv|xlsx|jsonl?|ndjson|parquet|gz|zst|bz2)(?=\\.|$)");
 
-  /// Rotated logs and repeated downloads also have such marks, so the bytes decide.
+  /// Matches numbering and similar suffixes. Rotated logs and repeated downloads also have these,
+  /// so the files' contents are compared as well.
   private static final Pattern NUMBERED =
       Pattern.compile(
           "(?i)(?: ?\\(\\d+\\)|[-_ ](?:old|orig))(?=\\.\\w+$)|(?<=\\.(?:[ct]sv|txt|xlsx|jsonl?|parquet))\\W.*");
 
   private LikelyCopies() {}
 
-  /// The label of each original, by the label of its likely copy.
+  /// Returns a map from the label of each likely copy to the label of its original.
   static Map<String, String> among(List<Source> files) {
     Map<String, String> originals = new TreeMap<>();
     Map<String, Source> byStem = new HashMap<>();
@@ -54,7 +56,8 @@ final class LikelyCopies {
     return KeyPaths.parent(file.name()) + marks.matcher(KeyPaths.name(file.name())).replaceAll("");
   }
 
-  /// A header without rows is the beginning of every file, and so proves nothing.
+  /// Whether two files begin with the same bytes. A CSV header without rows doesn't count, because
+  /// every file of the table begins with it.
   private static boolean beginAlike(Source one, Source other) {
     int length = Math.clamp(Math.min(one.sizeBytes(), other.sizeBytes()), 0, COMPARED_BYTES);
     byte[] head = one.bytes(0, length);

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The Parquet files of a table. DuckDB reads only those together whose types agree. Not
-/// thread-safe.
+/// The Parquet files of a table. They are grouped so that DuckDB only reads files together if their
+/// types agree. Not thread-safe.
 final class ParquetTable {
   private static final long MICROS_PER_SECOND = 1_000_000;
   private static final String WIDE_DECIMAL = "wide";
@@ -39,7 +39,7 @@ final class ParquetTable {
     this.table = table;
   }
 
-  /// Adds files, and returns the names of their columns by their labels.
+  /// Adds files, and returns the column names of each, keyed by its label.
   Map<String, Set<String>> add(List<Source> files) throws IOException {
     Map<String, Set<String>> columns = new LinkedHashMap<>();
     for (List<Source> alike : bySchema(files)) {
@@ -89,7 +89,8 @@ final class ParquetTable {
     return names;
   }
 
-  /// Each distinct schema has a list for every 1,000 files, so that no cell of the answer is cut.
+  /// Groups files by schema. A group is split every 1,000 files, so that no cell of the engine's
+  /// response is truncated.
   private List<List<Source>> bySchema(List<Source> files) throws IOException {
     if (files.size() <= 1) {
       return files.stream().map(List::of).toList();
@@ -114,7 +115,8 @@ final class ParquetTable {
         .toList();
   }
 
-  /// @param pathColumn the name of a further column with the [StoredName#path] of each row's file
+  /// @param pathColumn the name of an extra column that holds the [StoredName#path] of each row's
+  ///   file
   List<TablePart> parts(Optional<String> pathColumn) throws IOException {
     List<TablePart> parts = new ArrayList<>();
     for (List<Member> group : TablePart.groups(byKinds)) {

@@ -47,7 +47,7 @@ final class QueryInputs {
     return List.copyOf(byLabel.values());
   }
 
-  /// The files of a name, at least one.
+  /// Returns the files that a name matches, and fails if there are none.
   List<Source> of(StoredName name) {
     List<Source> files = selected(name);
     if (files.isEmpty()) {
@@ -63,7 +63,7 @@ final class QueryInputs {
     return files;
   }
 
-  /// The files of a name, if it has any.
+  /// Returns the files that a name matches, which may be none.
   List<Source> selected(StoredName name) {
     return List.copyOf(select(name).toList());
   }
@@ -77,8 +77,8 @@ final class QueryInputs {
     return byLabel.values().stream().filter(file -> name.selects(file.name()));
   }
 
-  /// The labels of the results of analyses that a name finds among other files, in order. They
-  /// repeat the rows of their recordings.
+  /// Returns the sorted labels of the analysis results that a name matches alongside other files.
+  /// They are excluded, because they repeat the rows of their recordings.
   Set<String> resultsLeftOut(StoredName name) {
     List<String> labels = matching(name).map(Input::name).toList();
     Set<String> results = new TreeSet<>();
@@ -105,7 +105,8 @@ final class QueryInputs {
         });
   }
 
-  /// The files that the engine may open itself, by bucket and key.
+  /// Returns the files to expose in the sandbox for the engine to open directly, keyed by bucket
+  /// and key.
   Map<String, StoredFile> shown(QueryText query) {
     Map<String, StoredFile> files = new HashMap<>();
     Stream.of(
@@ -122,7 +123,7 @@ final class QueryInputs {
     return files;
   }
 
-  /// An input's reads count as progress, up to its size.
+  /// An input file whose reads count as the task's progress, up to the file's size.
   private final class Input implements StoredFile, Source {
     private final String label;
     private final StoredFile file;

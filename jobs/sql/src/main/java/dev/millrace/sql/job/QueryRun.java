@@ -18,7 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Runs one query in an engine. Each name in the query becomes a view of that name. Used once.
+/// Runs one query in an engine. Each file name that the query uses as a table becomes a view with
+/// that name. An instance is used once.
 final class QueryRun {
   private final Query query;
   private final QueryText text;
@@ -27,7 +28,7 @@ final class QueryRun {
   private final List<String> notes = new ArrayList<>();
   private TableViews views;
 
-  /// Whether large CSV files may be judged by their first rows.
+  /// Whether the types of large CSV files may be inferred from their first rows.
   private boolean sampling = true;
 
   /// Whether `*` leaves out the added column `filename`, as it does in DuckDB.
@@ -41,7 +42,7 @@ final class QueryRun {
     this.views = new TableViews(engine, query.answers(), sampling, notes::add);
   }
 
-  /// Writes the result, and returns sentences that say how the files were read.
+  /// Runs the query, writes its result, and returns notes about how the files were read.
   List<String> writeTo(OutputStream output) throws IOException {
     var result = new ResultFile(query, engine);
     try {
@@ -63,7 +64,8 @@ final class QueryRun {
     return notes;
   }
 
-  /// Returns false when the query may succeed in another way.
+  /// Attempts the query once. Returns false if it failed but should be retried, either with
+  /// `filename` visible or without sampling.
   private boolean tries(ResultFile result) throws IOException {
     try {
       compute(result);
@@ -109,7 +111,8 @@ final class QueryRun {
     result.compute(text.explains() ? plan(statements.getLast()) : statements.getLast());
   }
 
-  /// A query for the lines of a plan, because `EXPLAIN` can't be a subquery.
+  /// Runs an EXPLAIN and returns a query that yields the plan's lines, because `EXPLAIN` can't be a
+  /// subquery.
   private String plan(String statement) throws IOException {
     String plan =
         engine.pairs("EXPLAIN" + statement.substring("explain".length())).stream()

@@ -21,7 +21,7 @@ final class RenamedColumns {
   private final Map<String, String> columns = new TreeMap<>();
   private final Map<String, String> fields = new TreeMap<>();
 
-  /// Adds the columns of a file, as it writes them and as its reader names them.
+  /// Adds the columns of a file, given both as written in the file and as named by its reader.
   void add(List<String> written, List<String> names) {
     Set<String> seen = new HashSet<>(Set.of(""));
     for (int i = 0; i < Math.min(written.size(), names.size()); i++) {
@@ -67,8 +67,9 @@ final class RenamedColumns {
     return fields;
   }
 
-  /// Reports the new names, and returns the query for the table's rows. If one file has `t, T` and
-  /// another has `T, t` or only `T`, their values would be mixed, so using those columns fails.
+  /// Reports the renamed columns, and returns the query for the table's rows. If one file has `t,
+  /// T` and another has `T, t` or only `T`, their values would be mixed up, so the query raises an
+  /// error when those columns are used.
   String guarded(String table, String rows, Consumer<String> notes) {
     Map<String, String> mixed = new TreeMap<>();
     columns.forEach((own, name) -> {

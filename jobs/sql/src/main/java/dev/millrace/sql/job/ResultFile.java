@@ -21,10 +21,10 @@ import java.util.stream.IntStream;
 final class ResultFile {
   private static final String PATH = Engine.SCRATCH + "result";
 
-  /// How a cell begins that a spreadsheet would compute.
+  /// Matches the start of a cell that a spreadsheet would evaluate as a formula.
   private static final String FORMULA = "^[-=+@\\t\\r]";
 
-  /// A quoted name, or as group 1 a type of 128 bits.
+  /// Matches either a quoted name, or a 128-bit integer type in group 1.
   private static final Pattern HUGE =
       Pattern.compile("\"[^\"]*\"|'[^']*'|\\b(U?HUGEINT)(?![\\w ])");
 
@@ -59,7 +59,7 @@ final class ResultFile {
     engine.read(PATH, output);
   }
 
-  /// CSV quotes a cell as SQL quotes an identifier.
+  /// Formats a CSV header line. CSV quotes a cell the same way that SQL quotes an identifier.
   private String line(Function<Column, String> cell) {
     return columns.stream().map(cell).map(SqlQuotes::identifier).collect(joining(",", "", "\n"));
   }
@@ -105,7 +105,8 @@ final class ResultFile {
         "$", query.format() == ResultFormat.PARQUET ? exact(value, column) : value);
   }
 
-  /// DuckDB would write a sum of integers to Parquet as DOUBLE, which loses digits.
+  /// Casts 128-bit integers, such as sums, to DECIMAL. DuckDB would otherwise write them to Parquet
+  /// as DOUBLE, which loses digits.
   private static String exact(String value, Column column) {
     String type =
         HUGE.matcher(column.type())

@@ -28,7 +28,7 @@ import java.util.Optional;
 record SqlCall(Query query, QueryText text, Optional<Subprocess.Runner> runner) implements Call {
   private static final int MAX_INPUTS = 10_000;
 
-  /// Up to this size of the inputs, one thread and scratch in memory are quickest.
+  /// The total input size up to which a single thread and in-memory scratch space are fastest.
   private static final long SMALL_BYTES = 4 * ByteUnits.MIB;
 
   private static final long THREAD_BYTES = 256 * ByteUnits.MIB;

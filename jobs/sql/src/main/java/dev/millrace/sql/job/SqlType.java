@@ -18,12 +18,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// A type of DuckDB as a tree. A *path* leads to a value inside it, by the names of the children in
-/// lower case. Immutable.
+/// A DuckDB type, parsed into a tree. A *path* identifies a nested value by the lower-case names of
+/// the children that lead to it. Immutable.
 ///
 /// @param kind the name of a scalar type, or [#LIST], [#MAP] or [#STRUCT]
-/// @param children the fields of a struct. A list has the one child [#ITEM], and so has a map,
-///   whose items are structs of `key` and `value`
+/// @param children the fields of a struct. A list or map has the single child [#ITEM]. A map's
+///   items are structs of `key` and `value`
 record SqlType(String kind, Map<String, SqlType> children) {
   static final String LIST = "LIST";
   static final String MAP = "MAP";
@@ -34,7 +34,7 @@ record SqlType(String kind, Map<String, SqlType> children) {
   private static final Pattern FIELD =
       Pattern.compile("(?s)(?:\"((?:[^\"]++|\"\")*+)\"|(\\S+)) (.*)");
 
-  /// Gives the expression that replaces a value, or the value itself.
+  /// Returns the SQL expression that replaces a value, or `value` itself to leave it unchanged.
   interface Rewrite {
     String apply(List<String> path, SqlType type, String value);
   }
@@ -46,7 +46,8 @@ record SqlType(String kind, Map<String, SqlType> children) {
     return new SqlType(STRUCT, fields);
   }
 
-  /// Reads a type as `DESCRIBE` prints it. One that the engine has cut counts as a scalar.
+  /// Parses a type as `DESCRIBE` prints it. A type name that the engine has truncated is treated as
+  /// a scalar.
   static SqlType parse(String text) {
     if (text.length() >= Engine.MAX_CHARS) {
       return new SqlType(text, Map.of());
@@ -98,12 +99,12 @@ record SqlType(String kind, Map<String, SqlType> children) {
     return Stream.concat(path.stream(), Stream.of(name.toLowerCase(Locale.ROOT))).toList();
   }
 
-  /// The path as a message names it.
+  /// Formats a path for use in a message.
   static String shown(List<String> path) {
     return String.join(".", path).replace("." + ITEM, ITEM);
   }
 
-  /// The kinds of all values inside it, by their paths. A parent comes before its children.
+  /// Returns the kind of every nested value, keyed by its path. A parent comes before its children.
   Map<List<String>, String> kinds() {
     Map<List<String>, String> kinds = new LinkedHashMap<>();
     addKinds(List.of(), kinds);
@@ -117,7 +118,7 @@ record SqlType(String kind, Map<String, SqlType> children) {
     });
   }
 
-  /// The fields as the option `columns` of a reader, with text at some paths.
+  /// Formats the fields for a reader's `columns` option, declaring the paths in `texts` as VARCHAR.
   String declaration(Set<List<String>> texts) {
     return joined((name, type) ->
         SqlQuotes.string(name) + ": " + SqlQuotes.string(type.sql(child(List.of(), name), texts)));
@@ -141,7 +142,7 @@ record SqlType(String kind, Map<String, SqlType> children) {
     };
   }
 
-  /// The cells that select rows of this type, with some values replaced.
+  /// Returns a select list for rows of this type, with `rewrite` applied to every value.
   String cells(Rewrite rewrite) {
     return joined((name, type) -> {
       String column = SqlQuotes.identifier(name);
@@ -149,7 +150,8 @@ record SqlType(String kind, Map<String, SqlType> children) {
     });
   }
 
-  /// The expression for a value of this type, in which some values are replaced.
+  /// Returns an expression for a value of this type, with `rewrite` applied to the value or,
+  /// recursively, to its children.
   String rewritten(List<String> path, String value, Rewrite rewrite) {
     String whole = rewrite.apply(path, this, value);
     if (!whole.equals(value)) {
@@ -176,7 +178,8 @@ record SqlType(String kind, Map<String, SqlType> children) {
     };
   }
 
-  /// The condition that a row of this type has a value at a path that passes a test.
+  /// Returns a SQL condition that is true if a row of this type has a value at `path` that
+  /// satisfies `test`.
   String has(List<String> path, UnaryOperator<String> test) {
     return has(path, 0, "", test);
   }
@@ -199,7 +202,8 @@ record SqlType(String kind, Map<String, SqlType> children) {
             .formatted(kind.equals(MAP) ? "map_entries(" + value + ")" : value, inner, condition);
   }
 
-  /// A field of a struct, or else the variable of a lambda over the items.
+  /// Returns the expression for a struct's field or, for a list or map, the name of the lambda
+  /// variable that ranges over its items.
   private String member(String value, String name, int depth) {
     return kind.equals(STRUCT)
         ? "struct_extract(%s, %s)".formatted(value, SqlQuotes.string(name))

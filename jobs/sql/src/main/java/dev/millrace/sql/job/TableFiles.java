@@ -24,9 +24,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// Decides which of the files that a name finds have the rows of its table.
+/// Decides which of the files that a name matches belong to its table.
 record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
-  /// What Spark, Hadoop and desktops leave beside the files of a table.
+  /// Matches the marker files that Spark, Hadoop and desktop systems leave next to a table's files.
   private static final Pattern MARKER =
       Pattern.compile(
           "(?s).*/(?:|_SUCCESS|_(?:common_)?metadata|_(?:started|committed)_\\w+|\\.DS_Store|\\._[^/]*|\\.[^/]*\\.crc)");
@@ -36,14 +36,17 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
           "(?is)(?:readme|licen[cs]e|changelog)(?:[-_ ][^.]*)?(?:\\.txt)?"
               + "|.*\\.(?:md|rst|pdf|docx?|odt|rtf|html?|png|jpe?g|gif|svg|py|r|rmd|ipynb|sh|sql)");
 
-  /// The logs of Iceberg, Hudi and Spark's streams, which say which files count.
+  /// Matches the transaction logs of Iceberg, Hudi and Spark streaming, which determine a table's
+  /// current files.
   private static final Pattern OTHER_LOG =
       Pattern.compile(
           "(?s).*/(?:metadata/[^/]*\\.metadata\\.json|\\.hoodie/.*|_spark_metadata/.*)");
 
-  /// The files with rows: at least one, unless they are those of an empty Delta table.
+  /// Returns the files that contain the table's rows. There is at least one, unless the table is an
+  /// empty Delta table.
   ///
-  /// @throws BadRecording when there is none, or when it is not known which ones count
+  /// @throws BadRecording if there are no such files, or if it can't be determined which files are
+  ///   current
   List<Source> among(List<Source> found, DeltaLog delta) throws IOException {
     List<Source> files = new ArrayList<>(found);
     leaveOut(files, file -> isAnswered(file.name(), "skip"), "you chose to skip it");
@@ -102,10 +105,11 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
                     first, labels.size() > 1 ? " and " + (labels.size() - 1) + " more" : "", why));
   }
 
-  /// Asks about a file that is another table. It is the same table when more than half of its
-  /// columns, or of those that most files have, are common to both.
+  /// Asks the user about any file that appears to belong to a different table. A file belongs to
+  /// the table if it shares more than half of its own columns, or more than half of the most common
+  /// set of columns.
   ///
-  /// @param columns their names, by the labels of the files
+  /// @param columns the column names of each file, keyed by its label
   void requireAlike(Map<String, ? extends Collection<String>> columns) {
     Map<String, Set<String>> keys = new LinkedHashMap<>();
     columns.forEach((label, names) ->
@@ -134,7 +138,8 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
             }));
   }
 
-  /// Asks about a file that would count the rows of another file twice.
+  /// Asks the user about any file that may be a copy of another, since its rows would be counted
+  /// twice.
   void requireNoCopies(List<Source> files) {
     LikelyCopies.among(files)
         .forEach((copy, original) -> {
@@ -148,7 +153,7 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
         });
   }
 
-  /// The advice that leaves a file out.
+  /// Returns the advice that tells the user how to skip a file.
   static String skipping(String label) {
     return "add --answer " + Doubt.quoted(KeyPaths.name(label) + ":file=skip") + " (leave it out)";
   }

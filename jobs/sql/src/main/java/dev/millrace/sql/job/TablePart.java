@@ -7,15 +7,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Files of one table that are read together, because their columns agree in their types.
+/// A group of a table's files that are read together, because their column types agree.
 ///
-/// @param file the label of its first file, for messages
-/// @param select the query for its rows
-/// @param doubted the columns, in lower case, that may ask a question when they are read
+/// @param file the label of the first file, for use in messages
+/// @param select the query for the group's rows
+/// @param doubted the lower-case names of the columns that may raise a question when they are read
 record TablePart(String file, String select, Set<String> doubted) {
-  /// Puts files into few groups, in each of which a path has one kind of value.
+  /// Packs files into a small number of groups, such that each path has only one kind of value
+  /// within a group.
   ///
-  /// @param files by the [SqlType#kinds] of their rows
+  /// @param files the files, keyed by the [SqlType#kinds] of their rows
   static <T> List<List<T>> groups(Map<Map<List<String>, String>, List<T>> files) {
     List<Map<List<String>, String>> kinds = new ArrayList<>();
     List<List<T>> groups = new ArrayList<>();
@@ -39,8 +40,8 @@ record TablePart(String file, String select, Set<String> doubted) {
         .allMatch(it -> other.getOrDefault(it.getKey(), it.getValue()).equals(it.getValue()));
   }
 
-  /// A value that stops the query with a question when a condition holds. So a doubt stops only
-  /// queries that use its column.
+  /// Returns an expression that yields `value`, or stops the query with a question if `condition`
+  /// holds. An ambiguity therefore stops only the queries that use its column.
   static String asking(String condition, String question, String value) {
     return "CASE WHEN %s THEN %s ELSE %s END".formatted(condition, SqlQuotes.ask(question), value);
   }

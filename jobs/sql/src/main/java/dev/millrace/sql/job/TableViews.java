@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
 
-/// Makes a view of each name in a query. Not thread-safe.
+/// Creates a DuckDB view for each file name that a query uses as a table. Not thread-safe.
 final class TableViews {
   private static final int NAMED_COLUMNS = 60;
 
@@ -44,8 +44,8 @@ final class TableViews {
   private final List<RenamedColumns> renamings = new ArrayList<>();
   private final Set<String> withFilename = new HashSet<>();
 
-  /// @param sampling whether large CSV files may be judged by their first rows
-  /// @param notes gets sentences that say how the files were read
+  /// @param sampling whether the types of large CSV files may be inferred from their first rows
+  /// @param notes receives notes for the user about how the files were read
   TableViews(Engine engine, Answers answers, boolean sampling, Consumer<String> notes) {
     this.engine = engine;
     this.answers = answers;
@@ -53,11 +53,11 @@ final class TableViews {
     this.notes = notes;
   }
 
-  /// Makes the view of a name.
+  /// Creates the view for a name.
   ///
-  /// @param inputs all inputs of the job, among which are the logs of Delta tables
-  /// @param wantsFilename whether it gets that column, unless its files have one
-  /// @throws BadRecording when the files leave a doubt
+  /// @param inputs all inputs of the job, including the logs of Delta tables
+  /// @param wantsFilename whether to add a `filename` column, unless the files already have one
+  /// @throws BadRecording if the files are ambiguous
   void create(
       StoredName name,
       List<Source> found,
@@ -141,17 +141,18 @@ final class TableViews {
     return all;
   }
 
-  /// The names whose views have got the column `filename`.
+  /// The names of the views to which a `filename` column was added.
   Set<String> withFilename() {
     return withFilename;
   }
 
-  /// Whether a query may succeed, or get a better message, when all rows are surveyed.
+  /// Whether surveying all rows, instead of a sample, might avoid this failure or produce a better
+  /// error message.
   boolean mayExplain(Engine.Failure failure) {
     return csvTables.stream().anyMatch(table -> table.mayExplain(failure));
   }
 
-  /// @param listed whether a log says that the files are one table
+  /// @param listed whether a Delta log confirms that the files form one table
   private String union(TableFiles choice, List<Source> files, Optional<String> path, boolean listed)
       throws IOException {
     Map<FileFormat, List<Source>> byFormat = files.stream().collect(groupingBy(FileFormat::of));
@@ -207,7 +208,8 @@ final class TableViews {
     }
   }
 
-  /// A call of one of DuckDB's readers, in which no folder replaces a column.
+  /// Builds a call to one of DuckDB's reader functions. Hive partitioning is off, so that folder
+  /// names never override a column.
   static String call(
       String reader, Collection<String> paths, Optional<String> pathColumn, String options) {
     return "%s(%s, hive_partitioning = false, union_by_name = %s%s%s)"

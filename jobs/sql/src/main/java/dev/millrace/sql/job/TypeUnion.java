@@ -20,8 +20,9 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// Unites the parts of a table, so that no value changes without a note or a question. The rule
-/// holds for columns and for the values inside them. Used once. See decision 198.
+/// Builds the union of a table's parts when their types differ, so that no value changes without a
+/// note or a question. The rules below apply both to columns and to nested values. An instance is
+/// used once. See decision 198.
 ///
 /// | the parts have | the table has |
 /// |---|---|
@@ -37,13 +38,14 @@ final class TypeUnion {
   private static final String ZONE = " WITH TIME ZONE";
   private static final String NANOS = "_NS";
 
-  /// From here on every FLOAT is an integer, whose shortest digits may be another integer.
+  /// From this magnitude on, every FLOAT is an integer, and its shortest decimal form may be a
+  /// different integer.
   private static final int FLOAT_INTEGERS = 1 << 24;
 
   private static final Set<String> NESTED =
       Set.of(SqlType.LIST, SqlType.MAP, SqlType.STRUCT, "JSON");
 
-  /// A part, and what replaces its values.
+  /// One part of the table, with the conversions to apply to its values.
   private record Member(
       TablePart part,
       SqlType rows,
@@ -92,7 +94,7 @@ final class TypeUnion {
     return union(members);
   }
 
-  /// The tree is balanced, because DuckDB limits its depth.
+  /// Builds the UNION as a balanced tree, because DuckDB limits expression depth.
   private static String union(List<Member> members) {
     int half = members.size() / 2;
     return half == 0
@@ -108,7 +110,7 @@ final class TypeUnion {
       Optional.ofNullable(member.kinds().get(path))
           .ifPresent(kind -> byKind.computeIfAbsent(kind, _ -> new ArrayList<>()).add(member));
     }
-    // Text is first, so that a column without any values keeps the more telling type.
+    // Check text first, so that a column with no values in any file keeps the more specific type.
     for (String kind :
         byKind.keySet().stream().sorted(Comparator.comparing(it -> !it.equals(TEXT))).toList()) {
       if (byKind.size() > 1 && isEmpty(kind, byKind.getOrDefault(kind, List.of()), path)) {
@@ -125,7 +127,8 @@ final class TypeUnion {
     if (!any(some, path, value -> value + " IS NOT NULL")) {
       return true;
     }
-    // A CSV file whose column had only such marks gives them as text, also after a conversion.
+    // A CSV column that contains only markers such as NA arrives as text, even after the file was
+    // converted to another format.
     List<Member> others =
         members.stream().filter(it -> !it.kinds().getOrDefault(path, TEXT).equals(TEXT)).toList();
     if (!kind.equals(TEXT)
@@ -251,7 +254,8 @@ final class TypeUnion {
     return widest;
   }
 
-  /// DuckDB would put integers beside FLOAT into its 24 bits.
+  /// Returns the common numeric type. FLOAT is widened to DOUBLE, because DuckDB would otherwise
+  /// squeeze integers into FLOAT's 24 bits.
   private String widest(Collection<String> kinds) throws IOException {
     String values =
         kinds.stream()
@@ -321,8 +325,9 @@ final class TypeUnion {
     return value + "::" + target;
   }
 
-  /// The condition that a number does not survive a cast. A decimal comes back through its text,
-  /// because DOUBLE holds 0.1 only as the nearest binary fraction.
+  /// Returns a SQL condition that is true if a number does not survive a round-trip cast. A decimal
+  /// is converted back through its text, because DOUBLE holds 0.1 only as the nearest binary
+  /// fraction.
   private static String changes(String value, String kind, String target) {
     return kind.startsWith("DECIMAL")
         ? "try_cast(try_cast(%1$s::VARCHAR AS %2$s)::VARCHAR AS %3$s) IS DISTINCT FROM %1$s"

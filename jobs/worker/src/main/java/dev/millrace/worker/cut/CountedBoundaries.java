@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/// Records of a fixed number of lines. Nothing near a cut tells the number of a line, so the lines
-/// are counted from the beginning of the input. The tasks of a job on one worker share their
-/// counts, so that the worker counts through an input about once. Thread-safe.
+/// Finds the boundaries of records that have a fixed number of lines. The bytes near a cut don't
+/// reveal the line number, so lines are counted from the start of the input. A job's tasks on one
+/// worker share their counts, so the worker scans each input about once. Thread-safe.
 final class CountedBoundaries implements RecordBoundaries {
-  /// The distance between two counts that are kept.
+  /// The distance in bytes between cached line counts.
   private static final long STEP_BYTES = 4 * ByteUnits.MIB;
 
   private final int headerLines;
@@ -28,7 +28,7 @@ final class CountedBoundaries implements RecordBoundaries {
     this.recordLines = recordLines;
   }
 
-  /// [#skip] has found the very line.
+  /// Always true, because [#skip] has already found the first line of a record.
   @Override
   public boolean begins(InputBytes input, long line) {
     return true;

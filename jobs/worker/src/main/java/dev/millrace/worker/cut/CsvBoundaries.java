@@ -6,15 +6,16 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.program.Segment;
 
-/// Finds the rows of CSV near a cut, without reading the input from its beginning.
+/// Finds the CSV row boundary near a cut, without reading the input from its beginning.
 ///
-/// Two scanners read the bytes before a line: one begins within quotes, and one outside. When they
-/// end in the same state, that state is certain. One usual closing quote is enough for that.
-/// Otherwise the window grows. From [#ROW_BYTES] on, the only scanner whose reading is plausible is
-/// trusted, as in a table without any quotes. The task before such a boundary knows the truth,
-/// because it reads its rows from their beginning, and it confirms the boundary ([RowCheck]).
+/// Two scanners read the bytes before a line: one assumes that it starts inside quotes, and the
+/// other outside. If they end in the same state, that state is certain. One ordinary closing quote
+/// is enough for that. Otherwise the window grows. Once it reaches [#ROW_BYTES], a scanner is
+/// trusted if it is the only one with a plausible reading, as in a table without any quotes. The
+/// task before such a boundary reads its rows from their start, so it knows the true state and
+/// verifies the boundary ([RowCheck]).
 final class CsvBoundaries {
-  /// The longest row with line breaks in its cells that is sure to be found.
+  /// The longest row with line breaks in its cells that is guaranteed to be handled correctly.
   static final long ROW_BYTES = ByteUnits.MIB;
 
   private static final long FIRST_WINDOW_BYTES = 64 * ByteUnits.KIB;
@@ -22,7 +23,7 @@ final class CsvBoundaries {
 
   /// The rows that begin in a segment.
   ///
-  /// @param certain whether a row is known to end where they end
+  /// @param certain whether the segment's end is known to be a row boundary
   record Rows(Segment segment, boolean certain) {}
 
   private record Boundary(long position, boolean certain) {}

@@ -19,7 +19,7 @@ final class CsvScanner {
     PLAIN,
     QUOTED,
 
-    /// The scanner is after a quote that ends the cell, unless another one follows.
+    /// The scanner has just read a quote, which closes the cell unless another quote follows.
     CLOSED
   }
 
@@ -27,7 +27,8 @@ final class CsvScanner {
   private boolean malformed;
   private boolean wasOutside;
 
-  /// How many bytes of a byte order mark have come; all of them when none can come any more.
+  /// How many bytes of a byte order mark have been read, or its full length once a mark is no
+  /// longer possible.
   private int markBytes = BYTE_ORDER_MARK.length;
 
   private CsvScanner(State state) {
@@ -41,7 +42,7 @@ final class CsvScanner {
     return scanner;
   }
 
-  /// Makes a scanner that stands before a byte that is neither a quote nor a space.
+  /// Creates a scanner in the middle of a row. The next byte must not be a quote or a space.
   static CsvScanner within(boolean quoted) {
     return new CsvScanner(quoted ? State.QUOTED : State.PLAIN);
   }
@@ -55,7 +56,7 @@ final class CsvScanner {
     return malformed;
   }
 
-  /// Whether what it saw was valid, and was not all within one quoted cell.
+  /// Whether the scanned bytes were valid CSV, and weren't all inside one quoted cell.
   boolean plausible() {
     return wasOutside && !malformed;
   }
@@ -82,9 +83,9 @@ final class CsvScanner {
     }
   }
 
-  /// Takes one byte.
+  /// Consumes one byte.
   ///
-  /// @return whether it ends a row
+  /// @return whether the byte ends a row
   boolean step(byte next) {
     if (markBytes < BYTE_ORDER_MARK.length) {
       if (next == BYTE_ORDER_MARK[markBytes++]) {

@@ -4,10 +4,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.regex.Pattern;
 
-/// The reads of FASTQ. A line of qualities may begin with `@` too, so a read is recognised by all
-/// four lines and by what follows them:
+/// Finds the boundaries between FASTQ reads. A quality line may also begin with `@`, so a read is
+/// recognised by all four of its lines and by what follows them:
 ///
 /// ```
+///
 /// @name          the two reads of a pair have the same name, apart from /1 and /2
 /// GATTACA
 /// +              alone, or with the name again

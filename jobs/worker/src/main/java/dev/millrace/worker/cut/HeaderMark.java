@@ -19,7 +19,8 @@ public final class HeaderMark {
   public static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
   public static final HeaderMark VCF = new HeaderMark("#", "#[^=\t]*+=|CHROM\t");
 
-  /// The name of a read in FASTQ begins with `@` too, and tools turn SAM into FASTQ.
+  /// Requires a SAM record type after the `@`, because FASTQ read names also begin with `@`, and
+  /// tools convert SAM to FASTQ.
   public static final HeaderMark SAM = new HeaderMark("@", "(HD|SQ|RG|PG|CO)\t");
 
   /// Enough bytes of an input to tell its format.
@@ -43,7 +44,7 @@ public final class HeaderMark {
                 + ")");
   }
 
-  /// Every line that begins with `prefix`, which is not empty.
+  /// Returns a mark that matches every line beginning with `prefix`, which must not be empty.
   public static HeaderMark of(String prefix) {
     return new HeaderMark(prefix, "");
   }
@@ -65,7 +66,7 @@ public final class HeaderMark {
     return prefix;
   }
 
-  /// The option that names such a header.
+  /// The command-line option that selects this kind of header.
   public String option() {
     return "--header-prefix '" + Text.printable(prefix) + "'";
   }
@@ -79,7 +80,8 @@ public final class HeaderMark {
     return pattern.matcher(line).lookingAt();
   }
 
-  /// A piece that began with a marked line would seem to have a longer header.
+  /// Allows cuts only before unmarked lines. A piece that began with a marked line would appear to
+  /// have a longer header.
   RecordBoundaries unmarkedLines() {
     return (input, line) -> !input.startsWith(line, prefixBytes);
   }

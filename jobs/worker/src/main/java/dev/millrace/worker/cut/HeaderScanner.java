@@ -5,7 +5,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 
-/// Finds the end of the first lines, or of the first rows of CSV. Not thread-safe.
+/// Finds the end of a header that consists of a fixed number of lines or CSV rows. Not thread-safe.
 public final class HeaderScanner {
   /// The longest header.
   public static final int MAX_BYTES = (int) ByteUnits.MIB;

@@ -7,8 +7,9 @@ import dev.millrace.program.Segment;
 import java.io.ByteArrayOutputStream;
 import java.util.function.ObjIntConsumer;
 
-/// The bytes and lines of one whole input, by position. It keeps one frame in a buffer that no one
-/// else may use meanwhile. Its reads don't count as progress. Not thread-safe.
+/// Provides random access to the bytes and lines of one whole input. It caches one frame in a
+/// buffer that nothing else may use in the meantime. Its reads don't count as progress. Not
+/// thread-safe.
 public final class InputBytes {
   /// What [#at] returns after the last byte.
   static final int END = -1;
@@ -20,7 +21,7 @@ public final class InputBytes {
   private int filled;
 
   /// @param segment any part of the input
-  /// @param buffer has room for a frame at least
+  /// @param buffer must be large enough for at least one frame
   public InputBytes(PieceInput input, Segment segment, byte[] buffer) {
     this.input = input;
     this.segment = segment;
@@ -41,7 +42,7 @@ public final class InputBytes {
     return hold(position) ? buffer[(int) (position - start)] & 0xff : END;
   }
 
-  /// Whether no byte is at this position. It reads nothing.
+  /// Whether a position is at or past the end of the input. Reads no data.
   boolean endsAt(long position) {
     return position >= sizeBytes();
   }
@@ -82,7 +83,7 @@ public final class InputBytes {
     return position;
   }
 
-  /// Where the line of this byte ends, with its line feed.
+  /// Returns the position just after the line feed of the line that contains `position`.
   long lineEnd(long position) {
     return after('\n', position);
   }
@@ -96,7 +97,7 @@ public final class InputBytes {
     return Math.max(0, position);
   }
 
-  /// Passes a range of the input in blocks, each with its length.
+  /// Passes a range of the input to `use` in blocks, each with its length.
   void scan(long from, long to, ObjIntConsumer<byte[]> use) {
     filled = 0;
     for (long position = from; position < to; ) {

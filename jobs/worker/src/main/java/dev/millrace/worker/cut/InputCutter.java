@@ -14,9 +14,9 @@ import dev.millrace.program.Segment;
 import dev.millrace.program.TaskContext;
 import java.util.Optional;
 
-/// Turns the segments of a command's pieces into whole records. An input that can't be cut belongs
-/// to the piece with its first byte, like one large record. One object serves the tasks of one job.
-/// Thread-safe. See decision 50.
+/// Adjusts the segments of a command's pieces so that they contain whole records. An input that
+/// can't be cut is treated as one large record, and belongs to the piece that has its first byte.
+/// One instance serves all tasks of a job. Thread-safe. See decision 50.
 public final class InputCutter {
   private static final int MAX_HEADER_LINES = 100_000;
   private static final int MAX_RECORD_LINES = 1_000_000;
@@ -98,7 +98,7 @@ public final class InputCutter {
     return MillraceException.invalid(what + ": " + why + ": see 'millrace help run'");
   }
 
-  /// How the worker cuts the input, before [#portion] does the rest.
+  /// The initial split of the input, which [#portion] then refines.
   public Split split() {
     return switch (cut.unit()) {
       case LINES -> new Split.Lines();
@@ -111,7 +111,8 @@ public final class InputCutter {
     };
   }
 
-  /// What the command gets of a segment. Uses the task's buffer, and counts the kind of the input.
+  /// Returns the part of an input that the command receives for a segment. Uses the task's buffer,
+  /// and records the input's kind in the task's counters.
   public Portion portion(PieceInput input, Segment segment, TaskContext context) {
     InputBytes bytes = new InputBytes(input, segment, context.buffer());
     if (cut.unit() == Cut.Unit.BYTES || cut.unit() == Cut.Unit.WHOLE) {
@@ -141,8 +142,8 @@ public final class InputCutter {
     return portion;
   }
 
-  /// The header lines in a command's output, with `--header-prefix`. Over SAM, or over binary data
-  /// such as BAM, `@` marks only the header lines of SAM.
+  /// Returns the mark that identifies header lines in a command's output under `--header-prefix`.
+  /// If the input is SAM, or binary data such as BAM, `@` marks only SAM header lines.
   public HeaderMark outputMark(PieceInput input, Segment segment, TaskContext context) {
     HeaderMark given = mark.orElseThrow();
     if (!given.prefix().equals(HeaderMark.SAM.prefix())) {
@@ -240,8 +241,9 @@ public final class InputCutter {
     return new Portion(all, 0, Optional.of(kind), kind.text(), true, length > 0, Optional.empty());
   }
 
-  /// What people are told of an input, by the task with its first bytes. Text within one piece is
-  /// not worth a word, nor is text that is cut as they have asked.
+  /// Returns the input kind to report to the user, which the task with the input's first bytes
+  /// does. Nothing is reported for text that fits into one piece, or that is cut as the user
+  /// requested.
   private Optional<InputKind> told(Segment segment, Portion portion, InputBytes bytes) {
     InputKind kind = portion.kind().orElseThrow();
     if (!kind.text()) {

@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Detects the kind of an input from its name and its first bytes. Every task of a job comes to the
-/// same kind. Pure.
+/// Detects the kind of an input from its name and its first bytes. All tasks of a job reach the
+/// same conclusion. Pure.
 final class KindDetector {
   private static final int HEAD_BYTES = (int) (64 * ByteUnits.KIB);
   private static final int MAGIC_BYTES = 16;
@@ -35,7 +35,8 @@ final class KindDetector {
   private static final Pattern FASTQ =
       Pattern.compile("@[^\\n]*+\\n[A-Za-z*.\\r\\n-]*+((?<=\\n)\\+|\\z)");
 
-  /// Matches SAM without a header. Its qualities have quotes, which open no cell of a table.
+  /// Matches SAM without a header. Its quality strings contain quotes that must not be read as CSV
+  /// quoting.
   private static final Pattern ALIGNMENT =
       Pattern.compile(
           "\\S++\t\\d++\t\\S++\t\\d++\t\\d++\t[*\\dMIDNSHP=X]++\t\\S++\t\\d++\t-?\\d++\t[*A-Za-z=.]");
@@ -59,7 +60,7 @@ final class KindDetector {
     return ARCHIVE.matcher(magic).lookingAt() ? Optional.of(InputKind.ARCHIVE) : Optional.empty();
   }
 
-  /// @param tables whether it is worth the time to distinguish a table from other lines
+  /// @param tables whether to spend the time to distinguish a table from plain lines
   static InputKind of(InputBytes input, boolean tables) {
     return compression(input).orElseGet(() -> of(input.label(), input.copy(0, HEAD_BYTES), tables));
   }
@@ -89,9 +90,10 @@ final class KindDetector {
     return tables && isTable(bytes) ? InputKind.CSV : InputKind.LINES;
   }
 
-  /// Whether the first fault of a table is text after `\"`. Valid CSV can have these two characters
-  /// too, at the end of a cell or before another quote. Lines of JSON can look like a table, but
-  /// have no line break in a value.
+  /// Whether a table appears to escape quotes with backslashes, which is the case if its first CSV
+  /// error is text after `\"`. Valid CSV can also contain these two characters, at the end of a
+  /// cell or before another quote. JSON lines are excluded: they can look like a table, but have no
+  /// line breaks in values.
   static boolean escapesQuotes(InputBytes input) {
     byte[] head = input.copy(0, HEAD_BYTES);
     CsvScanner scanner = CsvScanner.atRow();
@@ -138,7 +140,8 @@ final class KindDetector {
         || (seen > 0 && Arrays.stream(counts).anyMatch(ofRows -> mostlyEqual(ofRows, seen)));
   }
 
-  /// A value that most rows have is their median.
+  /// Whether most rows have the same nonzero count. Any value that most rows share must be the
+  /// median.
   private static boolean mostlyEqual(int[] counts, int rows) {
     Arrays.sort(counts, 0, rows);
     int median = counts[rows / 2];

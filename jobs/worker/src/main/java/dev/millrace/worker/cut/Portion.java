@@ -5,16 +5,16 @@ import dev.millrace.program.Segment;
 import java.util.Map;
 import java.util.Optional;
 
-/// What a command gets of one input.
+/// The part of one input that a command receives.
 ///
-/// @param segment whole records
-/// @param headerBytes the length of the input's header, which comes before them
-/// @param kind absent when the input was not looked at
-/// @param lines whether it consists of lines. Its last one then needs a line feed before another
-///   input
-/// @param alone whether it needs a run of its own
-/// @param needsRun whether the command has anything to do with it
-/// @param check confirms its end, when that is not certain
+/// @param segment a range of whole records
+/// @param headerBytes the length of the input's header, which is sent before the records
+/// @param kind empty if the input's kind wasn't detected
+/// @param lines whether the input consists of lines. If so, its last line needs a line feed before
+///   another input follows
+/// @param alone whether the portion needs its own run of the command
+/// @param needsRun whether there is anything for the command to process
+/// @param check verifies the portion's end, if that isn't certain to be a record boundary
 public record Portion(
     Segment segment,
     int headerBytes,
@@ -31,7 +31,7 @@ public record Portion(
     return kind.map(Map.of(InputKind.VCF, HeaderMark.VCF, InputKind.SAM, HeaderMark.SAM)::get);
   }
 
-  /// Whether another portion has the first records of its input.
+  /// Whether the input's first records are in an earlier portion.
   public boolean continues() {
     return segment.offset() > headerBytes;
   }

@@ -4,16 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.program.Segment;
 
-/// The positions of an input at which records begin. A record belongs to the segment in which its
-/// first byte is. Both segments next to a cut come to the same boundary, without knowing of each
-/// other.
+/// Finds the positions in an input at which records begin. A record belongs to the segment that
+/// contains its first byte. The two segments on either side of a cut find the same boundary
+/// independently.
 @FunctionalInterface
 public interface RecordBoundaries {
   RecordBoundaries LINES = (_, _) -> true;
 
   /// Whether a record begins with this line.
   ///
-  /// @param line where a line begins that is not the first one
+  /// @param line the start position of a line other than the first
   boolean begins(InputBytes input, long line);
 
   /// Records end with a line that begins with `text`.
@@ -28,12 +28,14 @@ public interface RecordBoundaries {
     return (input, line) -> input.startsWith(line, bytes);
   }
 
-  /// The first line at which a record can begin, from `line` on. It only saves work.
+  /// Returns the first line, from `line` on, at which a record can begin. This is only an
+  /// optimization.
   default long skip(InputBytes input, long line) {
     return line;
   }
 
-  /// The records that begin in a segment which was cut by bytes.
+  /// Adjusts a segment that was cut by bytes so that it covers exactly the records that begin in
+  /// it.
   default Segment move(Segment segment, InputBytes input) {
     long end = segment.offset() + segment.lengthBytes();
     // The search stops at the segment's end, so that only one task reads through a huge record.

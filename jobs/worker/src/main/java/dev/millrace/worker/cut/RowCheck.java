@@ -2,15 +2,15 @@ package dev.millrace.worker.cut;
 
 import dev.millrace.program.Segment;
 
-/// Confirms that a segment ends with a row of CSV, from the bytes that go to the command anyway.
-/// Not thread-safe.
+/// Verifies that a segment ends on a CSV row boundary, using the bytes that are sent to the command
+/// anyway. Not thread-safe.
 public final class RowCheck {
   private final CsvScanner scanner = CsvScanner.atRow();
   private final Segment segment;
   private final boolean guessed;
 
-  /// @param guessed whether the input only looks like CSV. A quote that opens no valid cell is then
-  ///   an ordinary character
+  /// @param guessed whether the input was only guessed to be CSV. A quote that doesn't open a valid
+  ///   cell is then an ordinary character
   RowCheck(Segment segment, boolean guessed) {
     this.segment = segment;
     this.guessed = guessed;

@@ -16,14 +16,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Whole inputs with their decompressed bytes. Nothing is stored: reading an earlier position
-/// decompresses the input again from its beginning. An input that is not compressed stays as it is.
-/// Not thread-safe.
+/// Presents whole inputs in decompressed form. Nothing is stored, so seeking backwards decompresses
+/// the input again from its beginning. An uncompressed input is passed through unchanged. Not
+/// thread-safe.
 final class UnpackedInput implements PieceInput {
-  /// This length is longer than any input. [#read] finds the real end.
+  /// A placeholder length that is longer than any input. [#read] finds the real end.
   private static final long UNKNOWN_BYTES = 1L << 50;
 
-  /// How often one input may be decompressed.
+  /// The maximum number of times that one input may be decompressed.
   private static final int MAX_PASSES = 16;
 
   /// A compressed input.
@@ -110,7 +110,7 @@ final class UnpackedInput implements PieceInput {
     return next(one, target, offset, length);
   }
 
-  /// Stops at the end of the input.
+  /// Moves to a position in the decompressed input, or to its end if that comes first.
   private void seek(Packed one, long to) {
     if (opened != one.stored.input() || to < position) {
       if (++one.passes > MAX_PASSES) {

@@ -18,10 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/// A call over the decompressed bytes of its inputs. No input is cut.
+/// Wraps a call so that it reads the decompressed bytes of its inputs. Inputs are never split.
 ///
-/// A reduction is told the sizes of the inputs, and only the tasks learn those. So the state of a
-/// piece that is aggregated has them in front:
+/// A reduction needs the inputs' decompressed sizes, which only the tasks learn. The state of an
+/// aggregated piece therefore starts with those sizes:
 ///
 /// ```
 /// how many (4) | input (4), decompressed size (8) … | the state of the call
@@ -116,7 +116,7 @@ public record UnpackingCall(Call call, Unpacker unpacker) implements Call {
     return Bytes.copyOf(buffer.put(state.toArray()).array());
   }
 
-  /// @return the state of the call
+  /// Passes each input's size to `sizes`, and returns the wrapped call's state.
   private static Bytes read(Bytes state, BiConsumer<Integer, Long> sizes) {
     byte[] bytes = state.toArray();
     ByteBuffer buffer = ByteBuffer.wrap(bytes);

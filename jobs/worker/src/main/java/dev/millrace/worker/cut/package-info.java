@@ -1,5 +1,10 @@
-/// Finds where the records of an input begin, and what kind of input it is. It also unpacks
-/// compressed inputs.
+/// Aligns pieces to record boundaries, detects the format of inputs, and decompresses them.
+///
+/// Start with `InputCutter`. The balancer cuts input by bytes, and each task then moves its own
+/// segment to whole records: `KindDetector` identifies the format, and `RecordBoundaries` or
+/// `CsvBoundaries` finds the nearest boundary. The result is a `Portion` to feed to the command.
+/// Neighbouring tasks don't communicate, so both must find the same boundary. `UnpackingCall`
+/// implements `--unpack`.
 @NullMarked
 package dev.millrace.worker.cut;
 

@@ -29,7 +29,8 @@ import dev.millrace.net.StepSnapshot;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The data of an attempt outside a cluster, where one process has the catalog and all keys.
+/// An attempt's access to the store on a standalone node, where one process has the catalog and all
+/// keys.
 public final class CatalogTaskData implements TaskData {
   /// The store of this process.
   public record Source(Catalog catalog, ContentStore store, IdSource ids)
@@ -53,8 +54,8 @@ public final class CatalogTaskData implements TaskData {
   private final CatalogTaskData.Source node;
   private final TaskOrder order;
 
-  /// The stored job, once it was needed. Unlike the order, it has the position of a step's
-  /// snapshot.
+  /// The job's catalog record, loaded on first use. Unlike the order, it includes the position of a
+  /// step's snapshot.
   private volatile @Nullable Job job;
 
   private CatalogTaskData(CatalogTaskData.Source node, TaskOrder order) {

@@ -57,12 +57,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The store as the workers of a cluster node see it. It has no master key and no catalog. Data
-/// keys come sealed in each order, and only its attempt holds them. Thread-safe.
+/// Gives the workers of a cluster node access to the store, without the master key or the catalog.
+/// Data keys arrive encrypted in each task order, and only that order's attempt holds them.
+/// Thread-safe.
 public final class ClusterData implements TaskData.Source {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterData.class);
 
-  /// The latest jobs whose output can be discarded. That of older ones is swept as orphans.
+  /// The number of recent jobs whose permits are kept so that their output can be discarded. The
+  /// output of older jobs is swept as orphans.
   private static final int PERMITS_KEPT = 4096;
 
   private final Peers peers;
@@ -71,7 +73,7 @@ public final class ClusterData implements TaskData.Source {
   private final SecureRandom random;
   private final LruMap<JobId, Permit> permits = new LruMap<>(PERMITS_KEPT);
 
-  /// @param pool the memory of readers and writers
+  /// @param pool the buffer memory for readers and writers
   public ClusterData(
       ClusterView view,
       Peers peers,
@@ -93,7 +95,7 @@ public final class ClusterData implements TaskData.Source {
             clock);
   }
 
-  /// What the attempts of this node still read.
+  /// The chunks that this node's attempts are still reading.
   public ChunkReaders readers() {
     return transfers.activeReads();
   }
@@ -115,7 +117,7 @@ public final class ClusterData implements TaskData.Source {
     return peers.callLeader(KeyCalls.STORED, version, KeyCalls.TIMEOUT) > 0;
   }
 
-  /// A worker may not delete chunks, so the leading master does it.
+  /// Asks the leader to delete chunks, because a worker isn't allowed to.
   private void discard(Permit permit, List<ChunkId> chunks) {
     Thread.ofVirtual()
         .name("millrace-discard")
@@ -135,7 +137,7 @@ public final class ClusterData implements TaskData.Source {
     return peers.callLeader(procedure, new KeyCalls.Permitted<>(permit, request), KeyCalls.TIMEOUT);
   }
 
-  /// What the leading master has granted, and the keys that were asked for since.
+  /// The access that the leader has granted to an attempt, plus the data keys fetched since then.
   private final class Granted implements ContentAccess {
     private final TaskKeys keys;
     private final Map<WrappedKey, DataKey> dataKeys;

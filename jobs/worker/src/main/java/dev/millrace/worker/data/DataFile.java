@@ -4,7 +4,8 @@ import dev.millrace.model.StoredVersion;
 import dev.millrace.program.StoredFile;
 import java.io.OutputStream;
 
-/// A version that an attempt may read. Each transfer has a reader of its own, so it is thread-safe.
+/// A file version that an attempt may read. Each transfer opens its own reader, so this is
+/// thread-safe.
 public record DataFile(TaskData data, StoredVersion version) implements StoredFile {
   @Override
   public long sizeBytes() {

@@ -10,9 +10,9 @@ import dev.millrace.model.catalog.LogName;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// The object that gets what an attempt wrote to standard error. It has a data key of its own.
+/// The stored object that holds an attempt's standard error. It has its own data key.
 record LogObject(LogName name, VersionId version, WrappedKey dataKey) {
-  /// Writes its bytes. The caller commits them.
+  /// Writes the log's content. The caller must commit it.
   Stored write(Function<WriteOrder, ContentWriter> writers, byte[] log) {
     ContentWriter writer =
         writers.apply(

@@ -20,19 +20,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// All that one attempt of a task can reach of the store. Thread-safe; calls block, and fail with a
-/// `MillraceException`.
+/// Everything in the store that one task attempt can access. Thread-safe. Calls block, and fail
+/// with a `MillraceException`.
 public interface TaskData {
-  /// Gives attempts their data. Thread-safe.
+  /// Creates the `TaskData` for each attempt. Thread-safe.
   interface Source {
     /// This call neither blocks nor fails. An order with bad keys fails when its data is used.
     TaskData of(TaskOrder order);
 
-    /// Frees what an attempt wrote and no command will name, also after the job has ended. What
-    /// can't be freed now is swept later.
+    /// Frees output that an attempt wrote and that will never be committed. This also works after
+    /// the job has ended. Anything that can't be freed now is swept later.
     void discard(JobId job, Content content);
 
-    /// Whether a version is still stored, of which this worker has a copy.
+    /// Whether a version that this worker has cached still exists in the store.
     boolean isStored(ObjectRef version);
   }
 
@@ -48,15 +48,15 @@ public interface TaskData {
   /// Calls [Source#discard] for the job of this attempt.
   void discard(Content content);
 
-  /// Finds an input that the order only names.
+  /// Looks up an input whose storage description isn't included in the order.
   Stored input(InputPart part);
 
-  /// Finds a file that was shipped with the job's program, that its `--with` names, or that lies in
-  /// a bind of its step.
+  /// Looks up a file that was shipped with the job's program, is listed in its `--with`, or is
+  /// inside a bind of its step.
   StoredVersion shipped(ObjectRef file);
 
-  /// Lists a step's bound files as they were when the step was accepted. The prefix must lie in a
-  /// bind.
+  /// Lists a step's bound files as they were when the step was accepted. The prefix must be inside
+  /// a bind.
   ListPage listBound(ListRequest request);
 
   /// A page of the job's recorded results, by stage and task.

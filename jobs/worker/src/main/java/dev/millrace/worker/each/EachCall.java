@@ -28,8 +28,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Runs a program once for each input, as if this were the only input of a job. Each answer becomes
-/// a file of the job's answer, named by [EachNames]. All stages of one input run in its task.
+/// Implements `--each`: runs a program once per input, as if that were the job's only input. Each
+/// result becomes one of the job's output files, named by [EachNames]. All stages for one input run
+/// within its task.
 public final class EachCall implements Call {
   private static final Manifest NOT_STORED = Manifest.EMPTY;
   private static final NodeId HERE = new NodeId(new Id128(0, 0));
@@ -38,8 +39,8 @@ public final class EachCall implements Call {
   private final Call call;
   private final Path scratch;
 
-  /// @param call of `program`, for a job with one answer
-  /// @param scratch the folder for what one stage writes for the next
+  /// @param call the call that `program` would have in an ordinary job
+  /// @param scratch the folder for data passed between stages
   public EachCall(Program program, Call call, Path scratch) {
     this.program = program;
     this.call = call;
@@ -84,8 +85,9 @@ public final class EachCall implements Call {
         : group.stream().map(one -> Map.entry(one.label(), input.file(one))).toList();
   }
 
-  /// Bad input would end the whole job. Here it is the fault of one input, and the others go on. A
-  /// reducer's failure also gets the input's name, which the reducer doesn't know.
+  /// Attributes a failure to one input. Bad input would normally end the whole job, but here only
+  /// that input fails and the others continue. The input's name is also added to a reducer's
+  /// failure, because the reducer doesn't know it.
   private static MillraceException ofOneInput(MillraceException failure, String label) {
     boolean badInput =
         failure.code() == ErrorCode.BAD_INPUT || failure.code() == ErrorCode.TOO_LARGE;

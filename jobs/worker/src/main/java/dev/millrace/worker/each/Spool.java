@@ -16,7 +16,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What one step of a task writes for the next, in parts, in an encrypted file. Not thread-safe.
+/// An encrypted temporary file that passes data, in parts, from one phase of a task to the next.
+/// Not thread-safe.
 public final class Spool extends BlockOutput implements StageInput {
   private static final int BUFFER_BYTES = 1 << 16;
 
@@ -44,13 +45,13 @@ public final class Spool extends BlockOutput implements StageInput {
     output.write(source, offset, length);
   }
 
-  /// What was written since the last call is the output of this task.
+  /// Ends the current part, and records it as the output of the given task.
   void endPart(TaskResult task) throws IOException {
     parts.add(task);
     endPart();
   }
 
-  /// Makes a part of what was written since the last one, and returns its size.
+  /// Ends the current part, and returns its size.
   public long endPart() throws IOException {
     output.flush();
     long start = starts.getLast();

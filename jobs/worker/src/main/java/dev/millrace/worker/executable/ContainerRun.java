@@ -72,7 +72,8 @@ public record ContainerRun(
     return status(ended.end(), limits);
   }
 
-  /// A command may stop reading, so a broken pipe must reach [ProgramRun] as it is.
+  /// Copies a file to the command's standard input. A command may stop reading, so a broken pipe is
+  /// unwrapped for [ProgramRun] to recognise.
   private static void feed(StoredFile file, OutputStream pipe) throws IOException {
     try {
       file.transferTo(0, file.sizeBytes(), pipe);

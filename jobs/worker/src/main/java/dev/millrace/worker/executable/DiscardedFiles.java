@@ -11,11 +11,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Finds the files that a command leaves in its working folder when its result is standard output.
+/// Finds the files that a command leaves in its working folder, which are discarded when its result
+/// is standard output.
 ///
 /// The folder is inside the sandbox, so a [CommandWrapper] sends the names through standard error,
-/// each between [#MARK] and a zero byte. This class takes them out again. Hidden files and empty
-/// folders are left out: the folder is also the command's `HOME`. Not thread-safe.
+/// each between [#MARK] and a zero byte. This class filters them out of that stream. Hidden files
+/// and empty folders are omitted, because the folder is also the command's `HOME`. Not thread-safe.
 final class DiscardedFiles {
   private static final String WORD = CommandWrapper.MARK;
   private static final byte[] MARK = ("\0" + WORD).getBytes(UTF_8);
@@ -24,12 +25,12 @@ final class DiscardedFiles {
   private final List<String> names = new ArrayList<>();
   private final ByteArrayOutputStream name = new ByteArrayOutputStream();
 
-  /// The bytes of [#MARK] that have come and are held back.
+  /// The number of [#MARK] bytes matched so far, which are held back from the output.
   private int matched;
 
   private boolean settling;
 
-  /// The steps that send the names after a command.
+  /// Returns the wrapper that sends the file names after the command has run.
   ///
   /// @param okStatuses the statuses that count as success, besides 0
   static CommandWrapper wrapper(List<Integer> okStatuses) {
@@ -43,8 +44,8 @@ final class DiscardedFiles {
 
   /// Takes the next bytes of standard error, and returns those that the command wrote.
   byte[] filter(byte[] bytes, int length) {
-    // Programs can say gigabytes. A block without a mark is passed on in one piece, up to its last
-    // bytes, where one may begin.
+    // Programs can write gigabytes here. A block without a mark is copied in bulk, except for its
+    // last bytes, where a mark may begin.
     int plain = length - MARK.length;
     boolean unmarked =
         plain > 0
@@ -75,7 +76,7 @@ final class DiscardedFiles {
     return Arrays.copyOf(rest.array(), rest.position());
   }
 
-  /// What was held back at the end of standard error.
+  /// Returns the bytes that are still held back when standard error ends.
   byte[] finish() {
     return Arrays.copyOf(MARK, matched);
   }

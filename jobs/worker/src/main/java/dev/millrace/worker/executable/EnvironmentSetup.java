@@ -42,10 +42,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Unpacks the archive of an environment. Its links, its `conda-unpack` and its activation scripts
-/// are a user's code, so they only take effect in a sandbox, where the folder has its final path.
-/// Without namespaces that path is the real one, and a [Relocation] comes before the activation.
-/// Nothing of a container image is executed here.
+/// Unpacks an environment's archive. Its links, its `conda-unpack` and its activation scripts are
+/// user code, so they only take effect inside a sandbox, where the folder has its final path.
+/// Without namespaces that path is the real one, and a [Relocation] runs before activation. Nothing
+/// from a container image is executed here.
 final class EnvironmentSetup {
   /// The remedy for an environment that doesn't work outside its original folder.
   static final String INSTALL_INSTEAD =
@@ -68,8 +68,8 @@ final class EnvironmentSetup {
       """
           .formatted(EXPLAINED_STATUS);
 
-  /// Reads the archive, and prints the paths at which the environment expects to be. It runs none
-  /// of the archive's files.
+  /// The script that extracts the archive, and prints the paths at which the environment expects to
+  /// be. It runs none of the archive's files.
   private static final String UNPACK =
       """
       tar --extract --no-same-owner --no-same-permissions "$@"
@@ -86,9 +86,9 @@ final class EnvironmentSetup {
       """
           .formatted(ProgramFiles.PREFIXES, EnvironmentFolder.INSIDE);
 
-  /// Reads the archive of an image. In the sandbox, its links can lead `tar` only to places that
-  /// are read-only or thrown away. Modes are kept, except for the set-user-ID and similar bits. The
-  /// script prints the listing for [ImageLimits].
+  /// The script that extracts an image's archive. In the sandbox, the archive's links can lead
+  /// `tar` only to places that are read-only or thrown away. Modes are kept, except for the
+  /// set-user-ID and similar bits. The script prints the listing for [ImageLimits].
   private static final String UNPACK_IMAGE =
       """
       umask 0
@@ -131,14 +131,14 @@ final class EnvironmentSetup {
 
   private static final long VARIABLE_BYTES = 64 * ByteUnits.KIB;
 
-  /// The variables that each run gets in another way.
+  /// Variables that aren't saved from the activation, because each run sets them separately.
   private static final Pattern NOT_KEPT =
       Pattern.compile("MILLRACE_.*|PATH|HOME|TMPDIR|LC_CTYPE|(OLD)?PWD|SHLVL|_");
 
-  /// An estimate of what a file takes on a disk beyond its size.
+  /// The estimated disk overhead of a file, beyond its size.
   private static final long BLOCK_BYTES = 4 * ByteUnits.KIB;
 
-  /// The option of `tar` for the first bytes of an archive.
+  /// Maps an archive's magic bytes to the decompression option for `tar`.
   private static final Map<String, String> COMPRESSIONS =
       Map.of("1f8b", "--gzip", "28b52ffd", "--zstd", "425a68", "--bzip2");
 
@@ -168,16 +168,17 @@ final class EnvironmentSetup {
     this.headRoom = headRoom;
   }
 
-  /// The bytes that environments may still take. Like scratch, they leave twice the head-room.
+  /// The disk space that environments may still use. Like scratch space, they leave twice the
+  /// store's reserved space free.
   long freeBytes(Path folder) {
     return folder.toFile().getUsableSpace()
         - 2 * headRoom.applyAsLong(folder.toFile().getTotalSpace());
   }
 
-  /// @param folder new, and removed by the caller when this fails
+  /// @param folder a new folder, which the caller must remove if this fails
   /// @param relocate whether runs will see the environment at its real path
-  /// @throws MillraceException INVALID_ARGUMENT for a wrong archive; DISK_FULL, CANCELLED, and what
-  ///   reading fails with
+  /// @throws MillraceException INVALID_ARGUMENT for an invalid archive; DISK_FULL, CANCELLED, and
+  ///   any error from reading the archive
   Unpacked unpack(
       ObjectRef name, StoredFile archive, Path folder, boolean relocate, TaskContext context) {
     byte[] head = head(archive);
@@ -355,7 +356,8 @@ final class EnvironmentSetup {
         .toList();
   }
 
-  /// `tar` stops reading at a fault, and its status then says more than the broken pipe.
+  /// Streams the archive to `tar`. On an error `tar` stops reading, and its exit status is then
+  /// more informative than the broken pipe.
   private static void feed(StoredFile archive, OutputStream stdin) throws IOException {
     var broken = new AtomicReference<@Nullable IOException>();
     OutputStream pipe =

@@ -28,35 +28,37 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The unpacked environments of a worker. Each version is unpacked once, and all runs share it.
-/// Thread-safe. See decision 164.
+/// A worker's cache of unpacked environments. Each version is unpacked once, and shared by all
+/// runs. Thread-safe. See decision 164.
 ///
-/// The copies are in clear text. So they have a bound, and they end with their version, after a
-/// week without a run, or with the worker: see [#removeUnneeded]. Only container images outlast the
-/// worker: see [#keepImages].
+/// The copies are unencrypted, so their total size is limited. A copy is removed when its version
+/// is deleted, after a week without a run, or when the worker stops: see [#removeUnneeded]. Only
+/// container images survive a restart: see [#keepImages].
 public final class Environments {
   private static final Logger LOG = LoggerFactory.getLogger(Environments.class);
 
-  /// The default size to which the unused copies are cut down before another one is unpacked.
+  /// The default size to which the unused copies are trimmed before another environment is
+  /// unpacked.
   public static final long MAX_IDLE_BYTES = 20 * ByteUnits.GIB;
 
   /// The architecture of the images that this machine can run.
   public static final String ARCHITECTURE =
       ImageInfo.architectureOf(System.getProperty("os.arch", ""));
 
-  /// How many calls of [#removeUnneeded] a copy outlasts without a run.
+  /// How many calls of [#removeUnneeded] an unused copy survives.
   static final long IDLE_PERIODS = Duration.ofDays(7).dividedBy(Limits.WORKER_COPIES_PERIOD);
 
-  /// An archive is expected to grow at most so much when it is unpacked.
+  /// The largest factor by which an archive is expected to grow when unpacked.
   private static final int GROWTH = 5;
 
   private static final long LOOK_MILLIS = 50;
 
-  /// A worker can gain namespaces while it runs, and a relocated copy doesn't work in them.
+  /// The cache key. It includes `relocated` because a worker can gain namespaces while it runs, and
+  /// a relocated copy doesn't work in them.
   private record Key(VersionId version, boolean relocated) {}
 
-  /// Only the thread that holds `unpacking` unpacks it. The lock of [Environments] guards the
-  /// numbers.
+  /// One cached environment. Only the thread that holds `unpacking` unpacks it, and the lock of
+  /// [Environments] guards the counters.
   private static final class Copy {
     final ObjectRef archive;
     final Key key;
@@ -81,7 +83,7 @@ public final class Environments {
     }
   }
 
-  /// Keeps an environment on the disk until it is closed.
+  /// Keeps an environment on disk until this hold is closed.
   public static final class Hold implements AutoCloseable {
     private final Unpacked unpacked;
     private final Runnable release;
@@ -111,7 +113,8 @@ public final class Environments {
   private final long mostIdleBytes;
   private final Optional<KeptImages> keptImages;
 
-  /// The least recently used is first. A copy that is taken out is removed by its last run.
+  /// The copies, least recently used first. If a copy is evicted while in use, its last run deletes
+  /// it.
   @GuardedBy("this")
   private final Map<Key, Copy> copies = new LinkedHashMap<>();
 
@@ -135,9 +138,10 @@ public final class Environments {
     }
   }
 
-  /// Unpacks an environment, unless it is here. Fails as [EnvironmentSetup#unpack].
+  /// Returns a hold on an environment, unpacking it first if it isn't cached. Fails in the same way
+  /// as [EnvironmentSetup#unpack].
   ///
-  /// @param archive names its version
+  /// @param archive a reference to an exact version
   public Hold hold(ObjectRef archive, TaskContext context) {
     Copy copy = take(archive, !sandbox.report().level().hasNamespaces());
     try {
@@ -168,7 +172,7 @@ public final class Environments {
   }
 
   private Unpacked unpack(Copy copy, ObjectRef archive, TaskContext context) {
-    // A task that waits must go on taking turns, because the one that unpacks may need its slot.
+    // A waiting task must keep yielding its slot, because the unpacking task may need it.
     try {
       while (!copy.unpacking.tryLock(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
         context.check();
@@ -232,7 +236,9 @@ public final class Environments {
     }
   }
 
-  /// @param lackingBytes what the disk lacks, if that is more than 0
+  /// Evicts idle copies to stay within the size limit and to free disk space.
+  ///
+  /// @param lackingBytes the additional disk space needed, if positive
   private void makeRoom(long lackingBytes) {
     List<Copy> idle;
     synchronized (this) {
@@ -248,10 +254,11 @@ public final class Environments {
     }
   }
 
-  /// Removes the copies that were idle for too long, and those whose versions are not known to be
-  /// stored. Call it once in each [Limits#WORKER_COPIES_PERIOD].
+  /// Removes the copies that have been idle for too long, and those whose versions can't be
+  /// confirmed to exist. Call this once per [Limits#WORKER_COPIES_PERIOD].
   ///
-  /// @param stored whether a version is stored. When it fails, the version may have been erased
+  /// @param stored tests whether a version still exists. If it throws, the version is treated as
+  ///   possibly erased
   public void removeUnneeded(Predicate<ObjectRef> stored) {
     List<Copy> all;
     synchronized (this) {
@@ -264,7 +271,7 @@ public final class Environments {
         needed = answers && isRecent(copy) && stored.test(copy.archive);
       } catch (MillraceException e) {
         LOG.warn("event=environments-not-checked reason=\"{}\"", e.getMessage());
-        answers = false; // Each further question would wait as long.
+        answers = false; // Further checks would wait just as long.
       }
       if (!needed) {
         drop(copy);
@@ -272,10 +279,10 @@ public final class Environments {
     }
   }
 
-  /// Saves the most recently used images for the next process, as far as they fit into the cache.
-  /// Call it when no task runs any more, and before the sandbox is closed.
+  /// Saves the most recently used images for the next process, up to the cache's size limit. Call
+  /// this after all tasks have ended, and before the sandbox is closed.
   ///
-  /// @param stored whether a version is stored. When it fails, the image is not kept
+  /// @param stored tests whether a version still exists. If it throws, the image isn't kept
   public void keepImages(Predicate<ObjectRef> stored) {
     List<Copy> idle;
     synchronized (this) {
@@ -321,7 +328,7 @@ public final class Environments {
     remove(copy);
   }
 
-  /// Takes long, so the caller holds no lock.
+  /// Deletes a copy's files. This is slow, so the caller must not hold a lock.
   private void remove(Copy copy) {
     Kept kept = copy.kept;
     if (kept != null) {

@@ -27,15 +27,15 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/// A command over the pieces of the input.
+/// Runs a shell command over the pieces of a job's input.
 ///
-/// A piece is one run, and its inputs are concatenated. A missing line feed is added at the end of
-/// every text except the job's last input, so that lines are not joined. Inputs that are not cut,
-/// and inputs with header lines, have one run each. So the answer does not depend on the cuts, if
-/// the output of the command depends only on single lines or records.
+/// Each piece is one run of the command, with its inputs concatenated. A missing final line feed is
+/// added to every text input except the job's last, so that lines aren't joined. Inputs that aren't
+/// split, and inputs with header lines, each get their own run. The result therefore doesn't depend
+/// on the cuts, provided that the command treats each line or record independently.
 ///
-/// When the answer consists of files, each run starts in an empty folder, and the files that it
-/// leaves there are published. A run knows the number of its piece, so it can choose unique names.
+/// If the job produces files, each run starts in an empty folder, and the files that it leaves
+/// there are published. A run knows its piece number, so it can choose unique names.
 final class ExecutableCall implements Call {
 
   /// The state of a piece whose output is valid only for this job. Whether a line feed was added to
@@ -104,11 +104,12 @@ final class ExecutableCall implements Call {
     return false;
   }
 
-  /// What is written of whole inputs depends on no others: it is theirs alone, as are those of
-  /// single lines and records. But files often have the number of their piece in their names.
+  /// The output for whole inputs, like that for single lines and records, doesn't depend on other
+  /// inputs and can be reused. Output files can't, because their names often contain the piece
+  /// number.
   @Override
   public Optional<Bytes> moved(Bytes state, int by) {
-    // The piece of a row keeps its header, which only the second stage leaves out.
+    // A row's piece keeps its own header, which only the second stage removes.
     boolean joined = keepsHeader() && (prefixed() || !program.settings().rows());
     return !program.files() && !joined && !state.equals(OPEN)
         ? Optional.of(state)
@@ -120,9 +121,9 @@ final class ExecutableCall implements Call {
     return run(input, output, context, _ -> {});
   }
 
-  /// Hears when the output of a run is complete, unless a header is kept.
+  /// Notified when the output of a run is complete. It isn't called if a header is kept.
   interface RunListener {
-    /// Gets the label of the run's first input.
+    /// Receives the label of the run's first input.
     void ended(String label) throws IOException;
   }
 
@@ -179,9 +180,9 @@ final class ExecutableCall implements Call {
     return joined.finish();
   }
 
-  /// Runs the command over VCF or SAM, when no option names the header.
+  /// Runs the command over VCF or SAM input when no header option was given.
   ///
-  /// @return as [PieceFeed#closed]
+  /// @return the value of [PieceFeed#closed]
   private boolean runRecognised(
       PieceInput input, Portion portion, OutputStream output, TaskContext context)
       throws IOException {
@@ -209,14 +210,14 @@ final class ExecutableCall implements Call {
 
   private HeaderProbe tryHeader(PieceInput input, Portion portion, TaskContext context) {
     HeaderProbe probe = new HeaderProbe(portion.format().orElseThrow());
-    // Only the output counts: grep, for one, fails without records.
+    // Only the output matters. Some commands, such as grep, fail if there are no records.
     Failures.tolerating(
         ErrorCode.PROGRAM_FAILED, () -> run(input, List.of(portion.onlyHeader()), probe, context));
     return probe;
   }
 
-  /// What each run gets. A piece needs no run when all its records begin in other pieces, but a job
-  /// without any bytes has one.
+  /// Groups a piece's portions into runs. A piece needs no run if all its records begin in other
+  /// pieces, but a job with completely empty input still gets one.
   private List<List<Portion>> runs(PieceInput input, TaskContext context) {
     List<List<Portion>> runs = new ArrayList<>();
     for (Segment segment : input.segments()) {
@@ -232,7 +233,7 @@ final class ExecutableCall implements Call {
     return runs;
   }
 
-  /// @return as [PieceFeed#closed]
+  /// @return the value of [PieceFeed#closed]
   private boolean run(
       PieceInput input, List<Portion> portions, OutputStream output, TaskContext context) {
     Segment first = portions.getFirst().segment();
@@ -259,7 +260,7 @@ final class ExecutableCall implements Call {
     return !portions.getLast().lines() || piece.closed();
   }
 
-  /// Adds what is known of the input to the failure of its run.
+  /// Adds a hint about the input to a program failure or limit error.
   private static MillraceException explained(MillraceException why, String hint) {
     boolean ofProgram = why.code() == ErrorCode.PROGRAM_FAILED || why.code() == ErrorCode.LIMIT_HIT;
     String hints = why.info().detail(ErrorInfo.HINT).map(it -> it + "; ").orElse("") + hint;

@@ -18,17 +18,17 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// Turns the files that a command left in its output folder into files of the job's answer.
+/// Turns the files that a command left in its output folder into the job's output files.
 ///
-/// The folder is inside the sandbox, so its content is sent through standard output. A script runs
-/// the command there, and the output of the command goes to the log. Then the script sends the path
-/// of the first socket (which `tar` would skip), a zero byte, and the folder as an archive. Only
-/// plain files are accepted. Links are not followed: a link, or anything else that is neither a
-/// file nor a folder, makes the task fail.
+/// The folder is inside the sandbox, so its contents are sent through standard output. A script
+/// runs the command there, redirecting the command's own output to the log. The script then sends
+/// the path of the first socket (which `tar` would skip), a zero byte, and the folder as an
+/// archive. Only regular files are accepted. Links are not followed: a link, or anything else that
+/// is neither a file nor a folder, makes the task fail.
 ///
 /// A command can replace the folder in which it started, with `rm -r` and `mkdir` or with `mv`. The
-/// folder at this path when the command ends is the answer. If there is no folder at this path, the
-/// script sends `.` instead of a socket's path. Not thread-safe.
+/// result is whichever folder is at that path when the command ends. If there is none, the script
+/// sends `.` instead of a socket's path. Not thread-safe.
 final class FolderFiles implements ProgramRun.Sink {
   /// Stands for the output folder itself.
   private static final String FOLDER = ".";
@@ -36,9 +36,9 @@ final class FolderFiles implements ProgramRun.Sink {
   private static final int PATH_BYTES = (int) (64 * ByteUnits.KIB);
   private static final int BUFFER_BYTES = (int) (64 * ByteUnits.KIB);
 
-  /// The command gets the folder's real path: `/out` in a sandbox is a link, which it can't
-  /// replace. Times, owners and what else has no place in a key is left out, so that the archive is
-  /// small. `MILLRACE_LOG_PIPE` is for `PythonSite`.
+  /// The wrapper script. The command gets the folder's real path, because `/out` in a sandbox is a
+  /// link that it can't replace. Times, owners and other metadata that isn't stored are omitted to
+  /// keep the archive small. `MILLRACE_LOG_PIPE` is for `PythonSite`.
   ///
   /// Files next to the folder, such as `../results`, are reported as discarded. Their folder is
   /// also `TMPDIR`, so a file doesn't count if it has a typical temporary name, or if the command
@@ -71,7 +71,7 @@ final class FolderFiles implements ProgramRun.Sink {
   private final OutputStream output;
   private Optional<String> broken = Optional.of("it did not begin");
 
-  /// @param what the run is called in failures
+  /// @param what the name of the run in error messages
   FolderFiles(String what, Consumer<String> beginFile, OutputStream output) {
     this.what = what;
     this.beginFile = beginFile;
@@ -81,7 +81,7 @@ final class FolderFiles implements ProgramRun.Sink {
   /// The arguments with which bash runs a command and sends its folder. They must be followed by
   /// the words that start the command.
   ///
-  /// @param okStatuses with which the folder is sent, besides 0
+  /// @param okStatuses the exit statuses, besides 0, after which the folder is sent
   static List<String> bashArguments(String command, List<Integer> okStatuses) {
     String statuses =
         okStatuses.stream().map(String::valueOf).collect(Collectors.joining(" ", " ", " "));
@@ -100,13 +100,13 @@ final class FolderFiles implements ProgramRun.Sink {
     } catch (IOException e) {
       broken = Optional.of(String.valueOf(e.getMessage()));
     }
-    // So that who writes it comes to an end, and says how it went.
+    // Drain the stream, so that the writer can finish and report its exit status.
     stdout.transferTo(OutputStream.nullOutputStream());
   }
 
-  /// Fails if the output folder could not be read. Call it when the run has succeeded.
+  /// Fails if the output folder could not be read. Call this after the run has succeeded.
   ///
-  /// @throws MillraceException PROGRAM_FAILED when the folder did not come whole
+  /// @throws MillraceException PROGRAM_FAILED if the folder's archive was incomplete
   void requireWhole() {
     if (broken.isPresent()) {
       throw failed("its output folder can't be read, " + broken.get(), "run it again");

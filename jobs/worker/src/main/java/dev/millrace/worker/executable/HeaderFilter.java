@@ -10,21 +10,22 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.function.Predicate;
 
-/// Takes header lines out of the output of one run, and passes all other bytes on. Not thread-safe.
+/// Removes header lines from the output of one run, and passes all other bytes through. Not
+/// thread-safe.
 final class HeaderFilter extends BlockOutput {
   private final OutputStream output;
   private final HeaderMark mark;
   private final Predicate<String> takes;
   private final boolean onlyLeading;
 
-  /// The present line, while it may be a header line.
+  /// The current line, buffered while it may still be a header line.
   private final ByteArrayOutputStream held = new ByteArrayOutputStream();
 
   private boolean passedAny;
   private boolean withinLine;
 
-  /// @param takes is offered each line that may have the mark, and says whether to take it out
-  /// @param onlyLeading whether the header ends with the first other line
+  /// @param takes tests each line that may have the mark, and returns whether to remove it
+  /// @param onlyLeading whether the header ends at the first line that isn't removed
   HeaderFilter(OutputStream output, HeaderMark mark, Predicate<String> takes, boolean onlyLeading) {
     this.output = output;
     this.mark = mark;
@@ -55,7 +56,7 @@ final class HeaderFilter extends BlockOutput {
     output.write(bytes, unwritten, end - unwritten);
   }
 
-  /// Decides on the line that is held back. The last line of a run may lack its line feed.
+  /// Removes or writes the buffered line. The last line of a run may lack a line feed.
   void finish() throws IOException {
     if (held.size() > 0 && !takes.test(held.toString(ISO_8859_1))) {
       held.writeTo(output);

@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// What a command prints for the header of VCF or SAM alone. It decides whether later pieces can
-/// get the header too: `bcftools` needs it, but `wc -l` would count it again. Not thread-safe.
+/// Captures what a command prints when given only a VCF or SAM header. This determines whether
+/// later pieces can receive the header too: `bcftools` needs it, but `wc -l` would count it again.
+/// Not thread-safe.
 final class HeaderProbe extends BlockOutput {
   private static final Pattern NOTHING_COUNTED = Pattern.compile("[0\\h]*+\\n?");
 
@@ -31,14 +32,16 @@ final class HeaderProbe extends BlockOutput {
     }
   }
 
-  /// A filter that undoes what the header adds to the output of a run. Absent when none can.
+  /// Returns a filter that removes the header's effect from a run's output, or empty if that is
+  /// impossible.
   Optional<HeaderFilter> filter(OutputStream output) {
     String text = printed.toString(ISO_8859_1);
     if (!NOTHING_COUNTED.matcher(text).matches()
         && !text.lines().allMatch(HeaderMark.of(format.prefix())::matches)) {
       return Optional.empty();
     }
-    // The lines of the format are known by their mark, because they may have the time of the run.
+    // The format's own header lines are matched by their mark, because they may contain a
+    // timestamp.
     Set<String> others =
         text.lines()
             .filter(line -> !format.matches(line))

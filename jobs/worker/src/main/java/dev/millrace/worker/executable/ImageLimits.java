@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
 /// folder that an entry implies. `tar` prints an entry before it writes the content. Not
 /// thread-safe.
 final class ImageLimits implements ProgramRun.Sink {
-  /// Enough for the most entries with the longest paths that a client stores.
+  /// Large enough to list the maximum number of entries with the longest paths that a client
+  /// stores.
   static final long MAX_LISTING_BYTES = 2 * ByteUnits.GIB;
 
   /// The start of a line, such as `-rw-r--r-- 0/0 1234 2024-01-01`.

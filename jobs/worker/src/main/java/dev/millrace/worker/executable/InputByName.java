@@ -9,16 +9,17 @@ import dev.millrace.program.Placeholder;
 import dev.millrace.worker.view.InputFile;
 import java.io.OutputStream;
 
-/// An input that a command opens by its path. Standard input is then empty, so that only the bytes
-/// are fetched that the command reads.
+/// An input that a command opens by path. Standard input is then empty, so only the bytes that the
+/// command reads are fetched.
 record InputByName(InputFile file) implements ProgramRun.Feed {
   @Override
   public void to(OutputStream stdin) {}
 
-  /// The program as it runs. When it gets its input by name, the result has `asFile`, whole inputs,
-  /// and no `{}`.
+  /// Returns the program in the form in which it runs. If it gets its input by name, the result has
+  /// `asFile` set, takes whole inputs, and has `{}` replaced.
   ///
-  /// @throws MillraceException INVALID_ARGUMENT for options that don't go with that
+  /// @throws MillraceException INVALID_ARGUMENT for options that conflict with passing the input by
+  ///   name
   static Executable resolve(Executable program) {
     boolean keepBraces = program.settings().keepBraces();
     String command = keepBraces ? program.command() : Placeholder.replace(program.command());

@@ -21,11 +21,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Joins the outputs of a task's runs, each of which begins with a header. The first header stays,
-/// and the others are left out. They must be equal, so that no data is taken for a header. A run
-/// without output needs none. The output of each run ends with a line feed. Not thread-safe.
+/// Implements `--keep-header` by joining the outputs of a task's runs, each of which begins with a
+/// header. The first header is kept and the others are removed. They must all be equal, so that
+/// data is never mistaken for a header. A run without output needs no header. Each run's output is
+/// terminated with a line feed. Not thread-safe.
 ///
-/// The state of the task describes its header, for the stage that joins the pieces:
+/// The task's state describes its header, for the stage that joins the pieces:
 ///
 /// ```
 /// length (4) | SHA-256 (32) | its beginning, for messages        empty without any output
@@ -42,7 +43,8 @@ final class KeptHeader extends BlockOutput {
   private Bytes state = Bytes.EMPTY;
   private boolean later;
 
-  /// The format of a header that is left out, until the byte after it has come.
+  /// The format of a removed header, remembered until the next byte shows whether the header really
+  /// ended.
   private Optional<HeaderMark> format = Optional.empty();
 
   /// @param later whether another task comes before this one
@@ -124,9 +126,9 @@ final class KeptHeader extends BlockOutput {
             .formatted(lines, mark.option()));
   }
 
-  /// How many bytes to leave out at the beginning of each piece's output.
+  /// Returns how many bytes to skip at the start of each piece's output.
   ///
-  /// @throws MillraceException BAD_INPUT when the headers differ
+  /// @throws MillraceException BAD_INPUT if the headers differ
   static List<Integer> skippedBytes(List<TaskResult> pieces) {
     List<Integer> skipped = new ArrayList<>();
     Bytes first = Bytes.EMPTY;

@@ -33,7 +33,7 @@ final class KeptImages {
   private static final String FILES = "files";
   private static final String SOURCE = "source";
 
-  /// @param archive with its version
+  /// @param archive a reference to the archive's exact version
   record Kept(ObjectRef archive, long sizeBytes) {}
 
   private final Path folder;
@@ -86,9 +86,10 @@ final class KeptImages {
     }
   }
 
-  /// Moves an image back, in place of an empty folder. In any case, it is no longer kept.
+  /// Moves an image back, replacing an empty folder. The image leaves this cache even if the move
+  /// fails.
   ///
-  /// @return whether it was moved
+  /// @return whether the image was moved
   boolean take(Kept image, Path empty) {
     Path files = placeOf(image).resolve(FILES);
     try {

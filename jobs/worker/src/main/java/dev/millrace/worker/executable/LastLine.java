@@ -5,13 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.Text;
 import java.util.Arrays;
 
-/// The last line with text of a stream, or its beginning when it is long. Belongs to one thread.
+/// Remembers the last non-blank line of a stream, truncated if it is long. Not thread-safe.
 final class LastLine {
   private static final int BYTES = 200;
 
   private static final int TAIL_BYTES = 1024;
 
-  /// R ends each failure with this line, after the one that has the cause.
+  /// R prints this line after every error, following the line with the cause.
   private static final byte[] R_END = "Execution halted".getBytes(UTF_8);
 
   private final byte[] tail = new byte[TAIL_BYTES];
@@ -21,7 +21,7 @@ final class LastLine {
   private byte[] complete = new byte[BYTES];
   private int completeLength;
 
-  // Programs can say gigabytes: a line costs no object.
+  // Programs can write gigabytes, so no object is allocated per line.
   void add(byte[] bytes, int count) {
     int taken = Math.min(count, TAIL_BYTES);
     System.arraycopy(tail, taken, tail, 0, TAIL_BYTES - taken);
@@ -37,7 +37,8 @@ final class LastLine {
     }
   }
 
-  /// The last lines, as they are. R and Java name the cause of a failure before their last one.
+  /// Returns the last few lines verbatim. R and Java print the cause of a failure before their last
+  /// line.
   String tail() {
     return new String(tail, UTF_8).trim();
   }

@@ -45,15 +45,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 
-/// What this node can run. Thread-safe.
+/// The programs that this node can run. It validates a program's options and builds the `Call` that
+/// tasks execute. Thread-safe.
 public final class LocalPrograms implements Programs {
   private static final String UNPACKER = "decompress";
   private static final String SORTER = "sort";
 
   private final Instructions instructions;
 
-  /// These include the instructions that unpack and sort, also when `instructions` are those of a
-  /// foreign worker.
+  /// The node's own instructions, which provide unpacking and sorting even when `instructions` are
+  /// those of a foreign worker.
   private final Instructions builtIn;
 
   private final Sandbox sandbox;
@@ -63,12 +64,12 @@ public final class LocalPrograms implements Programs {
   private final WaitingProcesses waiting;
   private final Optional<EncryptedScratch> scratch;
 
-  /// Calls of jobs under way, for their tasks: what is made of a program may take much of the heap.
-  /// Weak: a call goes with its job.
+  /// Caches the calls of running jobs for their tasks, because a parsed program can take much of
+  /// the heap. References are weak, so a call is freed with its job.
   @GuardedBy("calls")
   private final Map<Program.Instruction, WeakReference<Call>> calls = new WeakHashMap<>();
 
-  /// The caller closes the views of the sandbox.
+  /// The caller is responsible for closing `views`.
   public LocalPrograms(
       Instructions instructions,
       Sandbox sandbox,
@@ -98,7 +99,7 @@ public final class LocalPrograms implements Programs {
     this.scratch = scratch;
   }
 
-  /// Returns the programs of this machine with other instructions.
+  /// Returns a copy that uses other instructions.
   public LocalPrograms with(Instructions others) {
     return new LocalPrograms(this, others, scratch);
   }
@@ -118,10 +119,10 @@ public final class LocalPrograms implements Programs {
     return ResultKey.program(program, name -> instructions.find(name).semantics());
   }
 
-  /// What [#call] makes of a program, for a balancer in another process.
+  /// Describes the result of [#call] for a balancer in another process.
   public ProgramShape shape(Program program, JobOptions options) {
     if (program.isQuery()) {
-      // Only a balancer that lacks the instruction asks, and it would divide the inputs.
+      // Only a balancer that lacks this instruction asks, and it would wrongly split the inputs.
       throw new MillraceException(
           ErrorCode.UNSUPPORTED,
           "sql: the balancer runs an older release: upgrade all nodes, see 'millrace upgrade'");
@@ -165,7 +166,7 @@ public final class LocalPrograms implements Programs {
     if (program.settings().each()) {
       call = new EachCall(program, call, files.folder());
     }
-    // A call that starts processes has the limits of its own job.
+    // A call that starts processes carries its own job's limits, so it isn't cached.
     if (program instanceof Program.Instruction instruction && !instruction.startsProcesses()) {
       synchronized (calls) {
         calls.put(instruction, new WeakReference<>(call));
@@ -199,7 +200,7 @@ public final class LocalPrograms implements Programs {
     return instructions.find(instruction.name()).parse(instruction.arguments());
   }
 
-  /// The command as it runs: each row is a whole input.
+  /// Adapts a `--rows` command so that each row is a whole input.
   private static Program.Executable overRows(Program.Executable command) {
     ProgramSettings settings = command.settings();
     Program.Cut whole = new Program.Cut(Program.Cut.Unit.WHOLE, 0, "");
@@ -226,17 +227,19 @@ public final class LocalPrograms implements Programs {
     return new UnpackingCall(call, (Unpacker) builtIn.find(UNPACKER));
   }
 
-  /// The program with exact versions of its shipped files, as a task runs it.
+  /// Returns the program with its shipped files pinned to exact versions, as a task runs it.
   public Program pinShipped(Program program, TaskData data) {
     return program instanceof Program.Executable given
         ? given.withShipped(given.shipped().stream().map(file -> exact(file, data)).toList())
         : program;
   }
 
-  /// Brings the files of a program to this machine, and keeps them until the result is closed.
+  /// Fetches a program's shipped files to this machine, and keeps them until the returned hold is
+  /// closed.
   ///
-  /// @param named as its job has it. A worker is given a file only under that name
-  /// @param pinned what [#pinShipped] made of it
+  /// @param named the program as recorded in its job. A worker may only fetch a file by the
+  ///   reference given there
+  /// @param pinned the result of [#pinShipped] for that program
   public ShippedFiles.Hold holdShipped(Program named, Program pinned, TaskData data) {
     List<Shipped> exact = shipped(pinned);
     return files.hold(
@@ -269,7 +272,8 @@ public final class LocalPrograms implements Programs {
     views.endJob(job);
   }
 
-  /// What [#call] made last of the same program, while a job has it; else as that.
+  /// Returns the cached result of [#call] for this program if a job still holds it, and otherwise
+  /// creates a new call.
   public Call callOfTask(Program program, JobOptions options) {
     if (program instanceof Program.Instruction instruction) {
       synchronized (calls) {
@@ -368,7 +372,8 @@ public final class LocalPrograms implements Programs {
                 new Shell(sandbox, files, environments, List.of(), settings, options, viewer)));
   }
 
-  /// Returns the resources that the sandbox can't limit.
+  /// Checks that this machine's sandbox suits the job, and returns the resources that it can't
+  /// limit.
   private List<String> requireSandbox(Program program, JobOptions options) {
     if (options.unsandboxed()) {
       return List.of();

@@ -14,12 +14,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A command whose lines are reduced by key.
+/// Implements `--by-key`: runs a command, and then groups its output lines by key for the reducer.
 ///
-/// A task sorts the lines when the command has ended. So a slow command does not hold the memory
-/// for sorting, and sorting does not count towards the command's time.
+/// A task sorts the lines only after the command has ended. A slow command therefore doesn't tie up
+/// the sort memory, and sorting doesn't count towards the command's time.
 ///
-/// @param sort what [KeySorter#byKey] has made of the reducing command
+/// @param sort the call that [KeySorter#byKey] built around the reduce command
 /// @param scratch the folder for the unsorted lines
 record MapReduceCall(ExecutableCall map, Call sort, Path scratch) implements Call {
   @Override
@@ -57,7 +57,8 @@ record MapReduceCall(ExecutableCall map, Call sort, Path scratch) implements Cal
     }
   }
 
-  /// What each run has printed is an input of its own, so its last line ends there.
+  /// Presents each run's output as a separate input, so that its last line isn't joined to the next
+  /// run's first.
   private record Printed(List<Segment> segments, Spool spool) implements PieceInput {
     @Override
     public int read(Segment segment, long position, byte[] target, int offset, int length) {

@@ -17,15 +17,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// One header made of several: the first, with the lines that only later ones have. A last line
-/// that they share stays last, because it names the columns.
+/// Merges several headers into one: the first header, plus the lines that appear only in later
+/// ones. A shared last line stays last, because it lists the columns.
 ///
 /// In VCF and SAM, two lines are the same when they declare the same thing, such as one contig or
 /// the command line of one tool. Text is bytes, read as ISO 8859-1. Not thread-safe.
 final class MergedHeader {
   private static final int SHOWN_CHARACTERS = 120;
 
-  /// The pattern's groups together say what a line of VCF or SAM declares.
+  /// The pattern's groups together identify what a VCF or SAM header line declares.
   private static final Pattern SUBJECT =
       Pattern.compile(
           "(##[^=]++=<ID=[^,>]*+|##[^=]++=(?!<)|#CHROM|@HD)|(@SQ|@RG|@PG).*?(\t(?:SN|ID):[^\t]*+)");

@@ -30,7 +30,7 @@ final class NamespaceHints {
       Pattern.compile(
           "(?<![\\w/.-])/(?:(?:program|with|input|out)\\b|tmp(?=/[^/]*Permission denied)|(?<=denied: '/)tmp(?=/[^/]*$))");
 
-  /// The words of the C library for what Landlock and the seccomp filter refuse.
+  /// The C library's error messages for operations that Landlock and the seccomp filter block.
   private static final Pattern REFUSED =
       Pattern.compile("Permission denied|Operation not permitted|Function not implemented");
 

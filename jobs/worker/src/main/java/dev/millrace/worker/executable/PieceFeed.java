@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/// A piece as a program's standard input. Belongs to one thread.
+/// Writes a piece to a program's standard input. Used by one thread.
 final class PieceFeed implements ProgramRun.Feed {
   private final PieceInput input;
   private final List<Portion> portions;
@@ -42,8 +42,8 @@ final class PieceFeed implements ProgramRun.Feed {
     closed = last == '\n';
   }
 
-  /// Whether all was written, and ended with a line feed by itself: then it is the same wherever
-  /// these inputs stand in a job.
+  /// Whether all input was written and already ended with a line feed. If so, the command's input
+  /// is the same wherever these inputs appear in a job.
   boolean closed() {
     return closed;
   }
@@ -51,7 +51,7 @@ final class PieceFeed implements ProgramRun.Feed {
   /// @return the last byte, or a line feed when there was none
   private int copy(Portion portion, OutputStream stdin) throws IOException {
     Segment segment = portion.segment();
-    // An input may be its header alone, whose last line has no line feed.
+    // An input may consist only of its header, with no final line feed.
     int last = '\n';
     for (int at = 0; at < portion.headerBytes(); ) {
       int n =

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 ///
 /// The state of the task is `bytes of the records (8) | bytes of the header (4)`.
 final class PrefixedOutput {
-  /// Compressed data has a zero byte so early.
+  /// How many leading bytes are checked for a zero byte. Compressed data has one this early.
   private static final int CHECKED_BYTES = 32;
 
   private final OutputStream output;
@@ -28,7 +28,7 @@ final class PrefixedOutput {
     this.output = output;
   }
 
-  /// Adds what a run writes, with a line feed at its end.
+  /// Adds the output of a run, terminating it with a line feed.
   void add(HeaderMark mark, Consumer<OutputStream> run) throws IOException {
 
     StringBuilder header = new StringBuilder();

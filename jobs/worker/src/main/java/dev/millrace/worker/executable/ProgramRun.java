@@ -25,8 +25,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// One run of a program. Three threads copy its input, its output and its standard error. The
-/// task's own thread watches the run, so a cancelled task ends whatever the program does.
+/// One run of a program. Three threads copy its standard input, output and error. The task's own
+/// thread supervises the run, so a cancelled task ends regardless of what the program does.
 final class ProgramRun {
   private static final int PIPE_BYTES = (int) (64 * ByteUnits.KIB);
   private static final Duration GUARD_INTERVAL = Duration.ofMillis(20);
@@ -42,17 +42,17 @@ final class ProgramRun {
               .name("program-stream")
               .factory());
 
-  /// Where a program's input comes from.
+  /// Supplies a program's standard input.
   @FunctionalInterface
   interface Feed {
-    /// Writes all of it. Does so on a thread of its own.
+    /// Writes the whole input. Called on a dedicated thread.
     void to(OutputStream stdin) throws IOException;
   }
 
-  /// Where a program's output goes.
+  /// Consumes a program's standard output.
   @FunctionalInterface
   interface Sink {
-    /// Reads all of it. Does so on a thread of its own.
+    /// Reads the whole output. Called on a dedicated thread.
     void from(InputStream stdout) throws IOException;
   }
 
@@ -63,7 +63,7 @@ final class ProgramRun {
   private final DiscardedFiles discarded = new DiscardedFiles();
   private final CountDownLatch carried = new CountDownLatch(3);
 
-  /// What ended the run from our side.
+  /// The worker-side failure that ended the run, if any.
   private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
 
   /// A failure to read the program's output. It is expected only if the program was killed.
@@ -79,15 +79,15 @@ final class ProgramRun {
   private @Nullable Runnable guard;
   private @Nullable OutputStream errors;
 
-  /// @param outputBytes that it may write
+  /// @param outputBytes the most that the program may write to standard output
   ProgramRun(RunningProgram running, TaskContext context, long outputBytes) {
     this.running = running;
     this.context = context;
     this.outputBytes = outputBytes;
   }
 
-  /// Makes this run call `check` many times per second while the program runs. It ends the run by
-  /// throwing.
+  /// Makes this run call `check` many times per second while the program runs. The check can end
+  /// the run by throwing.
   ProgramRun guardedBy(Runnable check) {
     guard = check;
     return this;
@@ -99,12 +99,12 @@ final class ProgramRun {
     return this;
   }
 
-  /// How it ended.
+  /// The outcome of a run.
   ///
-  /// @param wroteTooMuch whether it was ended because it wrote more than it may
-  /// @param lastLine the last thing that it said on standard error
+  /// @param wroteTooMuch whether the program was killed for exceeding its output limit
+  /// @param lastLine the last line of standard error
   /// @param errorTail the last few lines of standard error
-  /// @param reached a limit that may have made it fail
+  /// @param reached a limit that may have caused the program to fail
   /// @param settling whether the command itself had exited, and the run waited for its background
   ///   processes
   record Ended(
@@ -116,9 +116,10 @@ final class ProgramRun {
       Optional<ReachedLimit> reached,
       boolean settling) {}
 
-  /// Runs to the end.
+  /// Runs the program until it ends.
   ///
-  /// @throws MillraceException CANCELLED; what reading the input or writing the output fails with
+  /// @throws MillraceException CANCELLED, and any error from reading the input or writing the
+  ///   output
   Ended run(Feed feed, Sink sink) {
     return runCarriers(() -> feed(feed), () -> deliver(sink));
   }
@@ -176,7 +177,7 @@ final class ProgramRun {
       throw new IllegalStateException("bug: watching does no I/O", e);
     } finally {
       running.close();
-      // What they use belongs to the task, which goes on or ends after this.
+      // Wait for the stream threads, because they use resources that belong to the task.
       Waits.uninterrupted(carried::await);
     }
   }
@@ -198,7 +199,7 @@ final class ProgramRun {
     return failure instanceof MillraceException e && e.code() == ErrorCode.CANCELLED;
   }
 
-  /// Ends the run because of a failure on our side.
+  /// Ends the run because of a failure in the worker.
   private void fail(RuntimeException why) {
     failure.compareAndSet(null, why);
     if (isCancellation(why)) {
@@ -259,7 +260,7 @@ final class ProgramRun {
       try {
         feed.to(stdin);
       } catch (RuntimeException e) {
-        fail(e); // This comes first, so that the program doesn't take its input for complete.
+        fail(e); // Stop before closing, so the input doesn't look complete.
       }
     } catch (StdinPipe.BrokenPipeException _) {
       // A program may stop reading, as `head` does. Its exit status says whether it succeeded.
@@ -275,7 +276,8 @@ final class ProgramRun {
         cause);
   }
 
-  /// Ends the program when it writes more than it may; what it writes then is not passed on.
+  /// Counts the program's output, and kills the program when it exceeds its limit. The excess isn't
+  /// passed on.
   private final class Metered extends BlockInput {
     private final InputStream in;
     private long passed;
@@ -299,7 +301,7 @@ final class ProgramRun {
     }
   }
 
-  /// Passes all of it on as it is.
+  /// Copies a program's whole output unchanged.
   static void copy(InputStream stdout, OutputStream output) throws IOException {
     byte[] buffer = new byte[PIPE_BYTES];
     for (int n = stdout.read(buffer); n >= 0; n = stdout.read(buffer)) {
@@ -307,7 +309,7 @@ final class ProgramRun {
     }
   }
 
-  /// Writes to a task's output, whose failures are not a broken pipe.
+  /// Writes to a task's output, converting failures so that they aren't mistaken for a broken pipe.
   static void write(OutputStream output, byte[] bytes, int length) {
     try {
       output.write(bytes, 0, length);

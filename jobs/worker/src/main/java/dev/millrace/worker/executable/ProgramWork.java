@@ -5,8 +5,8 @@ import dev.millrace.base.Failures;
 import dev.millrace.program.ExternalWork;
 import dev.millrace.sandbox.RunningProgram;
 
-/// A program as its task's external work: its time is charged to the task, and it pauses while the
-/// task has no slot. Where the machine can't stop programs it goes on.
+/// Exposes a program as its task's external work: its CPU time is charged to the task, and it is
+/// paused while the task has no slot. If the machine can't pause programs, it keeps running.
 record ProgramWork(RunningProgram running) implements ExternalWork {
   @Override
   public long cpuNanos() {

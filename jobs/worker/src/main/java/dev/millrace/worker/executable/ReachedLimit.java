@@ -4,11 +4,11 @@ import dev.millrace.sandbox.SandboxEnd;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// A limit that does not end a program, but makes one of its calls fail.
+/// A limit that doesn't kill a program, but makes one of its system calls fail.
 enum ReachedLimit {
   PROCESSES("start fewer processes, or allow more with --processes"),
   SCRATCH("write less to /tmp, or allow more with --scratch"),
-  /// The kernel has only this signal for a write to a mapped file that finds no room.
+  /// A write to a memory-mapped file on a full file system is reported only as `SIGBUS`.
   MAPPED_FILE("if it maps files in /tmp, allow more with --scratch, otherwise fix the program"),
   FILE_SIZE(
       "write smaller files, or allow more with --scratch, or with --memory for shared memory"),

@@ -26,19 +26,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Makes an unpacked environment work in its present folder, by replacing the *prefixes* (the paths
+/// Makes an unpacked environment work in its current folder, by replacing the *prefixes* (the paths
 /// at which it was created) in its links and files. See decision 240.
 ///
-/// A text file is rewritten. In a binary file nothing may move, so a string is only replaced if
-/// conda has reserved space for it. Packages are built with a prefix of 255 bytes, and conda fills
-/// what a shorter one leaves free with NUL bytes. Moving from `/a/b` to `/var/x` looks like this:
+/// A text file is rewritten. Offsets in a binary file must not change, so a string there is only
+/// replaced if conda has reserved space for it. Packages are built with a prefix of 255 bytes, and
+/// conda pads a shorter prefix with NUL bytes. Moving from `/a/b` to `/var/x` looks like this:
 ///
 /// ```
 /// /a/b/share/zoneinfo␀␀␀␀…␀next string
 /// /var/x/share/zoneinfo␀␀…␀next string
 /// ```
 ///
-/// No program may be able to write to the folder meanwhile. Links are never followed. Not
+/// No program may have write access to the folder during relocation. Links are never followed. Not
 /// thread-safe.
 final class Relocation {
   /// Leaves space for the interpreter's name in a `#!` line, which Linux cuts off at 255 bytes.
@@ -54,10 +54,10 @@ final class Relocation {
   /// The longest string of a binary file that is replaced, including its padding.
   private static final int MAX_STRING_BYTES = (int) (256 * ByteUnits.KIB);
 
-  /// Enough of what precedes a prefix for [#BEFORE].
+  /// How many bytes before a prefix [#BEFORE] may need to examine.
   private static final int CONTEXT_BYTES = 32;
 
-  /// The path is inserted into scripts without quotes.
+  /// The characters allowed in the new path, which is inserted into scripts without quotes.
   private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}_/.@+-]+");
 
   /// A prefix starts a path, or follows an option as in `-L/opt/env/lib`.
@@ -113,7 +113,8 @@ final class Relocation {
             .collect(Collectors.joining("|", "(?=/)" + BEFORE + "(?:", ")" + AFTER)));
   }
 
-  /// Returns one of the files that still refer to a prefix, if there are any.
+  /// Relocates the environment. Returns one of the files that still refer to a prefix, if there are
+  /// any.
   Optional<Path> run() throws IOException {
     if (prefixes.isEmpty()) {
       return Optional.empty();

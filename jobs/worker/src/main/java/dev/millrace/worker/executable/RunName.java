@@ -10,11 +10,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The names of one run of a command.
+/// Identifies one run of a command, both to the command itself and in error messages.
 ///
 /// @param input the value of `MILLRACE_INPUT`, or empty if the input has no name
 /// @param subject how a failure's message begins, such as `mapper over 'a.txt'`
-/// @param details the details of a failure, which name the inputs of the run
+/// @param details the error details that identify the run's inputs
 record RunName(String input, String subject, Map<String, String> details) {
   /// @param role `program`, or `mapper` if a reducer follows
   private static RunName of(String role, String input) {

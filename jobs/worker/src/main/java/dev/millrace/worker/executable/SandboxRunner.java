@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs the processes of an instruction, each in its own sandbox.
 ///
-/// @param name of the instruction
+/// @param name the instruction's name
 record SandboxRunner(
     String name,
     Sandbox sandbox,

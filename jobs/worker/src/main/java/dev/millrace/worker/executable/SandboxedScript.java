@@ -20,13 +20,14 @@ import java.util.TreeMap;
 
 /// Runs a script as a command with `--files`, and keeps the files in memory.
 ///
-/// @param shell shows the script as a file of `--with`
+/// @param shell makes the script available as a `--with` file
 record SandboxedScript(
     ObjectRef file, Optional<ObjectRef> environment, List<String> notLimited, Shell shell)
     implements Script {
   private static final int BUFFER_BYTES = (int) (64 * ByteUnits.KIB);
 
-  /// The failures of the script, of the names of its files, and of an unusable environment.
+  /// Errors that are reported as the script's own failure: those of the script, of its file names,
+  /// and of an unusable environment.
   private static final Set<ErrorCode> FAULTS =
       Set.of(
           ErrorCode.PROGRAM_FAILED,
@@ -51,14 +52,15 @@ record SandboxedScript(
       if (retried || !FAULTS.contains(e.code())) {
         throw e;
       }
-      // The remedy names options of `run`.
+      // Remove the remedy, because it refers to options of `run`.
       return new Result.Failure(
           String.valueOf(e.getMessage()).replaceFirst("(?s)^(?:program: )?(.*): .*", "$1"));
     }
     return new Result.Files(files.byPath());
   }
 
-  /// A failed read must not pass for a script that has closed its input.
+  /// Copies the input to the script. A failed read must not be mistaken for the script closing its
+  /// input.
   private static void feed(InputStream input, OutputStream stdin) throws IOException {
     byte[] buffer = new byte[BUFFER_BYTES];
     while (true) {

@@ -12,13 +12,14 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 
-/// What follows the pieces of a command that has a second command, or keeps one header. The second
-/// command reads what all pieces wrote, in one task. Without it, each task copies one piece.
+/// The second stage of a command that has a reduce command or keeps a single header. The reduce
+/// command reads the output of all pieces in one task. Without a reduce command, each task copies
+/// one piece.
 record SecondStage(Optional<String> reduce, List<Part> parts, Shell shell) implements Stage {
-  /// The range that is copied of a piece's output.
+  /// The range of a piece's output to copy.
   ///
-  /// @param headerBytes the length of a header that follows this range. Such headers are merged,
-  ///   and come before the first piece
+  /// @param headerBytes the length of a header that follows this range. These headers are merged,
+  ///   and written before the first piece
   record Part(long from, long to, int headerBytes) {
     static Part after(int skippedBytes) {
       return new Part(skippedBytes, Long.MAX_VALUE, 0);

@@ -15,8 +15,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Finds the machine's temporary folders in a job's command and scripts. Without namespaces these
-/// folders can't be made private, so parallel runs that use a fixed name there mix their data.
+/// Detects references to the machine's temporary folders in a job's command and scripts. Without
+/// namespaces these folders can't be made private, so parallel runs that use a fixed name there mix
+/// their data.
 final class SharedPaths {
   /// The only one of the folders that the restricted level lets a run write to.
   private static final String SHARED_MEMORY = "/dev/shm";
@@ -33,9 +34,9 @@ final class SharedPaths {
 
   private SharedPaths() {}
 
-  /// The folders that are mentioned and writable, in alphabetical order.
+  /// Returns the writable shared folders that are mentioned, in alphabetical order.
   ///
-  /// @param shipped files and folders. Only their beginnings are searched
+  /// @param shipped the shipped files and folders. Only the beginning of each file is searched
   static List<String> mentioned(boolean restricted, String command, List<Path> shipped) {
     Set<String> folders = new TreeSet<>();
     Stream.concat(
@@ -56,7 +57,7 @@ final class SharedPaths {
           .limit(MAX_FILES)
           .toList();
     } catch (IOException | UncheckedIOException _) {
-      return List.of(); // Starting the run reports that.
+      return List.of(); // Starting the run will report the error.
     }
   }
 

@@ -61,8 +61,8 @@ final class Shell {
 
   private static final String THREADS = "OMP_NUM_THREADS";
 
-  /// A run sees all processors of its machine, and libraries start a thread for each, unless their
-  /// variable says otherwise.
+  /// The variables that set the thread counts of common libraries. A run sees all cores of its
+  /// machine, and by default these libraries start a thread for each.
   private static final List<String> THREAD_COUNTS =
       List.of(
           THREADS,
@@ -120,11 +120,11 @@ final class Shell {
     this.options = options;
   }
 
-  /// Runs one command to its end.
+  /// Runs one command until it ends.
   ///
-  /// @param input what its input is called; empty when that has no name
-  /// @throws MillraceException PROGRAM_FAILED, LIMIT_HIT, SANDBOX_INCOMPLETE; CANCELLED, and what
-  ///   reading the input or writing the output fails with
+  /// @param input the name of the command's input, or empty if it has none
+  /// @throws MillraceException PROGRAM_FAILED, LIMIT_HIT, SANDBOX_INCOMPLETE, CANCELLED, and any
+  ///   error from reading the input or writing the output
   void run(
       String command,
       String input,
@@ -141,7 +141,7 @@ final class Shell {
   }
 
   /// Runs a command in an empty folder, and passes the files that it leaves to `beginFile` and
-  /// `output`. The command is told the number of its piece, for their names.
+  /// `output`. The command receives its piece number, which it can use in file names.
   void runForFiles(
       String command,
       String input,
@@ -183,8 +183,8 @@ final class Shell {
     return "program" + (input.isEmpty() ? "" : " over '" + Text.printable(input) + "'");
   }
 
-  /// The environment of a command. Other jobs can reuse its answer, so the environment contains
-  /// only values on which the answer may depend.
+  /// Returns a command's environment variables. Other jobs can reuse its result, so these include
+  /// only values on which the result is allowed to depend.
   private Map<String, String> environment(String input) {
     Map<String, String> environment = new HashMap<>(settings.environment());
     if (!input.isEmpty()) {
@@ -196,8 +196,8 @@ final class Shell {
     return environment;
   }
 
-  /// The environment comes first, and then what was shipped. The machine's further folders come
-  /// last, so that they don't replace a tool of the system for all jobs.
+  /// Builds `PATH`, starting with the job's environment and then the shipped files. The machine's
+  /// shared folders come last, so that they don't override a system tool for all jobs.
   private String path() {
     List<String> path = new ArrayList<>();
     settings.environmentArchive().ifPresent(_ -> path.add(EnvironmentFolder.INSIDE + "/bin"));
@@ -277,11 +277,12 @@ final class Shell {
               "--max-output")
           .withDetails(exceeded("output", limits.outputBytes()));
     }
-    // The script that sends files accepts the command's status itself. Its own must be 0.
+    // The file-sending script checks the command's status itself, so its own status must be 0.
     check(what, ended, limits, sink instanceof FolderFiles ? ProgramSettings.NONE : settings);
   }
 
-  /// If the user has set a count of threads for OpenMP, the other libraries get the same count.
+  /// Sets the libraries' thread counts to the job's number of cores, or to the user's OpenMP thread
+  /// count if one is set.
   private void setThreadCounts(Map<String, String> environment) {
     String own = environment.getOrDefault(THREADS, "");
     String count =
@@ -412,7 +413,7 @@ final class Shell {
     }
   }
 
-  /// Says how files in `/tmp` can be kept out of the memory, where they were in it.
+  /// Returns a hint on how to keep files in `/tmp` out of memory, if they counted towards it.
   private String scratchHint(ProgramRun.Ended ended, TaskLimits limits) {
     if (!hasNamespaces() || ended.scratchOnDisk()) {
       return "";

@@ -21,15 +21,16 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Function;
 
-/// Copies files that were shipped with programs from the store into a folder of this machine, so a
-/// sandbox can show them. Their names are their versions, so a copy is never outdated. Thread-safe.
+/// Caches shipped files in a local folder, so that a sandbox can expose them to commands. Copies
+/// are named by version id, so they never become stale. Thread-safe.
 ///
-/// The copies are in clear text, so none is kept for long: see [#removeIdle].
+/// The copies are unencrypted, so none is kept for long: see [#removeIdle].
 public final class ShippedFiles {
-  /// Before a further file is fetched, copies that no command uses are cut down to this size.
+  /// Before another file is fetched, the unused copies are trimmed to this total size.
   public static final long MAX_IDLE_BYTES = 4 * ByteUnits.GIB;
 
-  /// Only the thread that holds its monitor fetches it. The lock of [ShippedFiles] guards the rest.
+  /// One cached file or folder. Only the thread that holds its monitor fetches it, and the lock of
+  /// [ShippedFiles] guards the other fields.
   private static final class Copy {
     final Path path;
 
@@ -44,7 +45,7 @@ public final class ShippedFiles {
     }
   }
 
-  /// Keeps copies on the disk until it is closed.
+  /// Keeps a set of copies on disk until this hold is closed.
   public final class Hold implements AutoCloseable {
     private final List<Copy> held = new ArrayList<>();
 
@@ -67,13 +68,13 @@ public final class ShippedFiles {
   private final Path folder;
   private final long mostIdleBytes;
 
-  /// The least recently used is first.
+  /// The copies, least recently used first.
   @GuardedBy("this")
   private final Map<Path, Copy> copies = new LinkedHashMap<>(16, 0.75f, true);
 
-  /// Changes nothing on the disk yet.
+  /// Creates the cache without touching the disk.
   ///
-  /// @param folder of this machine; made when it is needed
+  /// @param folder a local folder, which is created when first needed
   public ShippedFiles(Path folder, long mostIdleBytes) {
     this.folder = folder;
     this.mostIdleBytes = mostIdleBytes;
@@ -83,16 +84,17 @@ public final class ShippedFiles {
     return folder;
   }
 
-  /// Where an exact version is while it is held.
+  /// Returns the local path of a shipped file's exact version, which is valid while the file is
+  /// held.
   Path at(Shipped exact) {
     return folder.resolve(
         exact.content().version().orElseThrow() + (exact.folder() ? ".folder" : ""));
   }
 
-  /// Copies the files and unpacks the folders that are not here.
+  /// Fetches the files and unpacks the folders that aren't cached yet, and holds them all.
   ///
-  /// @param exact each names its version
-  /// @throws MillraceException IO_ERROR, and what reading fails with
+  /// @param exact the shipped files, each with an exact version
+  /// @throws MillraceException IO_ERROR, and any error from reading the files
   Hold hold(List<Shipped> exact, Function<Shipped, StoredFile> source) {
     Hold hold = new Hold();
     if (exact.isEmpty()) {
@@ -124,7 +126,7 @@ public final class ShippedFiles {
     }
   }
 
-  /// Returns the size on the disk.
+  /// Writes a copy, and returns its size on disk.
   private long write(Shipped shipped, StoredFile stored) {
     Path target = at(shipped);
     try {
@@ -173,7 +175,7 @@ public final class ShippedFiles {
     }
   }
 
-  /// Removes all copies, also those of an earlier process. No command may be running.
+  /// Removes all copies, including those left by an earlier process. No command may be running.
   public synchronized void clear() {
     copies.clear();
     Folders.remove(folder);
@@ -184,7 +186,7 @@ public final class ShippedFiles {
     return copies.values().stream().filter(copy -> copy.users == 0).toList();
   }
 
-  /// A copy that can't be removed stays known, so that the next call tries again.
+  /// Deletes a copy. If that fails, the copy stays in the map so that the next call tries again.
   @GuardedBy("this")
   private void remove(Copy copy) {
     copy.sizeBytes = OptionalLong.empty();

@@ -25,8 +25,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
-/// Unpacks the ZIP archive in which a folder is shipped. It creates only folders and plain files.
-/// All can be executed, like a single shipped file.
+/// Unpacks the ZIP archive in which a folder is shipped. It creates only folders and regular files,
+/// and makes all files executable, like a single shipped file.
 final class ShippedFolder {
   private static final Set<PosixFilePermission> FILE = PosixFilePermissions.fromString("r-xr-xr-x");
   private static final Set<PosixFilePermission> FOLDER =
@@ -41,9 +41,9 @@ final class ShippedFolder {
     this.name = name;
   }
 
-  /// Makes `target` appear with all its files, or not at all, and returns their size.
+  /// Creates `target` atomically with all its files, and returns their total size.
   ///
-  /// @throws MillraceException INVALID_ARGUMENT for a wrong archive; IO_ERROR
+  /// @throws MillraceException INVALID_ARGUMENT for an invalid archive; IO_ERROR
   static long unpack(String name, Path archive, Path target) {
     ShippedFolder folder = new ShippedFolder(name);
     try (ZipFile zip = new ZipFile(archive.toFile())) {
@@ -92,7 +92,7 @@ final class ShippedFolder {
     }
   }
 
-  /// Counts the bytes itself, because an archive can lie about them.
+  /// Extracts one file, counting the actual bytes because an archive can misstate its sizes.
   private void copy(ZipFile zip, ZipEntry entry, Path path) throws IOException {
     try (InputStream in = zip.getInputStream(entry);
         OutputStream out = Files.newOutputStream(path, StandardOpenOption.CREATE_NEW)) {

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /// A [Subprocess] in its sandbox, with the stored files that it sees.
 record StartedProcess(RunningProgram running, RunFiles shown) implements AutoCloseable {
-  /// Takes `shown` over, also when the start fails.
+  /// Starts a process. Takes ownership of `shown`, even if the start fails.
   static StartedProcess of(
       Sandbox sandbox, Subprocess process, boolean unsandboxed, RunFiles shown) {
     try {

@@ -40,7 +40,6 @@ final class TarReader {
   private static final int PREFIX = 345;
   private static final int PREFIX_BYTES = 155;
 
-  /// What an entry is.
   enum Kind {
     FILE,
     FOLDER,
@@ -50,13 +49,13 @@ final class TarReader {
     PIPE
   }
 
-  /// One entry.
+  /// One entry of the archive.
   ///
   /// @param name the path without `./` at the start and `/` at the end; empty for the folder itself
-  /// @param unicode whether the name is well-formed; otherwise it is only for people
+  /// @param unicode whether the name is valid UTF-8. If not, it is only suitable for messages
   record Entry(Kind kind, String name, boolean unicode, long sizeBytes) {}
 
-  /// What an entry of kind `x` says of the next one.
+  /// The attributes that an extended header (kind `x`) sets for the next entry.
   private record Attributes(Optional<byte[]> path, Optional<Long> size) {
     static final Attributes NONE = new Attributes(Optional.empty(), Optional.empty());
   }

@@ -15,21 +15,21 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Processes that wait in their sandboxes for a task. When a [Subprocess] has ended, another like
-/// it is started for the next task. It has seen nothing of any user, and serves one task only.
-/// Thread-safe.
+/// A pool of prestarted processes that wait in their sandboxes for a task. When a [Subprocess]
+/// ends, an equivalent one is started for the next task. A waiting process has seen no user data,
+/// and serves only one task. Thread-safe.
 public final class WaitingProcesses implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WaitingProcesses.class);
 
-  /// No job has reserved their memory, so there are few.
+  /// The pool is small because no job has reserved memory for its processes.
   static final int MAX_WAITING = 2;
 
-  /// This many calls of [#removeIdle] end a process.
+  /// An unused process is stopped after this many calls of [#removeIdle].
   static final int MAX_ROUNDS = 12;
 
-  /// Everything about a process that is fixed at its start.
+  /// The properties of a process that are fixed when it starts.
   ///
-  /// @param process without inputs
+  /// @param process the process without its inputs
   private record Shape(Subprocess process, boolean hasInputs) {
     static Shape of(Subprocess process) {
       return new Shape(
@@ -38,14 +38,14 @@ public final class WaitingProcesses implements AutoCloseable {
     }
   }
 
-  /// @param round the value of [#rounds] at its start
+  /// @param round the value of [#rounds] when the process was started
   private record Waiting(
       Shape shape, StartedProcess started, Optional<EmptyInputs> inputs, long round) {}
 
   private final Sandbox sandbox;
   private final Views views;
 
-  /// The oldest is first.
+  /// The waiting processes, oldest first.
   @GuardedBy("this")
   private final List<Waiting> waiting = new ArrayList<>();
 
@@ -64,13 +64,13 @@ public final class WaitingProcesses implements AutoCloseable {
     this.views = views;
   }
 
-  /// Lets processes wait, which suits a node that stays. A command that runs one query would only
-  /// lose time.
+  /// Enables prestarting, which pays off on a long-running node. A command that runs a single query
+  /// would only lose time.
   public synchronized void enable() {
     enabled = true;
   }
 
-  /// Hands over a waiting process of this kind, with its inputs and all of its time.
+  /// Takes a matching process from the pool, gives it its inputs, and restarts its time limit.
   Optional<StartedProcess> take(Subprocess process) {
     Shape shape = Shape.of(process);
     for (Waiting one : remove(other -> other.shape().equals(shape))) {
@@ -89,7 +89,8 @@ public final class WaitingProcesses implements AutoCloseable {
     return Optional.empty();
   }
 
-  /// Starts a process like this one in the background, unless one waits or is being started.
+  /// Starts an equivalent process in the background, unless one is already waiting or a start is in
+  /// progress.
   synchronized void prepare(Subprocess process) {
     Shape shape = Shape.of(process);
     if (enabled && !starting && waiting.stream().noneMatch(one -> one.shape().equals(shape))) {
@@ -114,7 +115,7 @@ public final class WaitingProcesses implements AutoCloseable {
     }
   }
 
-  /// Returns the one that has to make room.
+  /// Adds a process to the pool, and returns the oldest if it has to be evicted.
   private synchronized Optional<Waiting> add(
       Shape shape, StartedProcess started, Optional<EmptyInputs> inputs) {
     waiting.add(new Waiting(shape, started, inputs, rounds));
@@ -126,7 +127,8 @@ public final class WaitingProcesses implements AutoCloseable {
     notifyAll();
   }
 
-  /// Waits for a start that is under way, which takes milliseconds.
+  /// Removes and returns the selected processes. First waits for any start in progress, which takes
+  /// milliseconds.
   private synchronized List<Waiting> remove(Predicate<Waiting> selected) {
     Waits.uninterrupted(this::awaitStart);
     List<Waiting> removed = waiting.stream().filter(selected).toList();
@@ -140,8 +142,8 @@ public final class WaitingProcesses implements AutoCloseable {
     }
   }
 
-  /// Ends the processes that no task has wanted for long, and keeps the others from their time
-  /// limit.
+  /// Stops the processes that have been unused for too long, and restarts the time limits of the
+  /// others.
   public void removeIdle() {
     long round = nextRound();
     remove(one -> round - one.round() >= MAX_ROUNDS || !one.started().running().restartTime())

@@ -13,9 +13,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/// A plug-in's call. What it said of its splits stays as it said it first.
+/// Wraps a plug-in's call. The split is read once and cached, so the plug-in can't change it later.
 ///
-/// @param summary what makes the answer of all states; absent when the pieces write it
+/// @param summary computes the result from the states of all pieces. Empty if the pieces write the
+///   result themselves
 record GuardedCall(
     Plugin plugin, String instruction, Split split, Optional<Summary> summary, Run code)
     implements Call {

@@ -12,11 +12,11 @@ import dev.millrace.program.Instruction;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// A plug-in's instruction, with what it said of itself when it was loaded.
+/// Wraps a plug-in's instruction, with the description that it gave when it was loaded.
 ///
-/// @param calls the plug-in's way from options to a call
-/// @param semantics changes with the bytes of its jar: no one gets an answer that another one
-///   recorded
+/// @param calls the plug-in's function that turns options into a call
+/// @param semantics derived from the jar's bytes, so that results recorded by a different jar are
+///   never reused
 record GuardedInstruction(
     Plugin plugin,
     Function<Options, dev.millrace.plugin.Call> calls,

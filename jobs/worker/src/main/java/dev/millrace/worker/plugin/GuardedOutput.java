@@ -3,8 +3,8 @@ package dev.millrace.worker.plugin;
 import java.io.OutputStream;
 import java.util.Objects;
 
-/// What a plug-in writes to, while its call runs. Gathers small writes. Flushing or closing it, as
-/// streams around it do, ends nothing.
+/// The output stream that a plug-in writes to during a call. It buffers small writes. Flushing or
+/// closing it, as wrapping streams do, doesn't end the task's output.
 final class GuardedOutput extends OutputStream {
   private static final int BUFFER_BYTES = 64 << 10;
   private static final String WRITE = "it wrote";
@@ -51,12 +51,12 @@ final class GuardedOutput extends OutputStream {
     }
   }
 
-  /// Hands over what was gathered. Called once more when the plug-in's code has ended, on its
-  /// thread.
+  /// Writes out the buffered bytes. Also called on the plug-in's thread after its code has
+  /// returned.
   void handOver() {
     if (filled > 0) {
       call.ask(WRITE, () -> output.write(buffer, 0, filled));
-      filled = 0; // Not before: the plug-in may catch a stack overflow and go on.
+      filled = 0; // Reset last: the plug-in may catch a stack overflow and go on.
     }
   }
 

@@ -14,12 +14,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/// A piece as a plug-in sees it. It belongs to the task's thread, except for [#check] and [#log].
+/// A piece as a plug-in sees it. Only the task's thread may use it, except for [#check] and [#log].
 final class GuardedPiece implements Piece {
-  /// Small reads are made of reads of this size.
+  /// Small reads are served from a buffer of this size.
   private static final int BUFFER_BYTES = 64 << 10;
 
-  /// A plug-in may check after each line. Only some of these checks are worth a request.
+  /// The minimum interval between full checks. A plug-in may call `check` after every line, which
+  /// is too often to make a request each time.
   private static final long CHECK_NANOS = 5_000_000L;
 
   private final Clock clock = Clock.system();
@@ -120,12 +121,12 @@ final class GuardedPiece implements Piece {
     }
   }
 
-  /// Reads from a position; 0 at the end and after it.
+  /// Reads bytes at a position, returning 0 at or past the end.
   private interface Source {
     int read(long position, byte[] target, int offset, int length);
   }
 
-  /// Bytes that Millrace reads for the plug-in.
+  /// An input stream whose reads Millrace performs on the plug-in's behalf.
   private final class Stream extends BlockInput {
     private final Source source;
     private long position;
@@ -146,7 +147,7 @@ final class GuardedPiece implements Piece {
       return count[0] == 0 ? -1 : count[0];
     }
 
-    /// A skip may go past the end, where nothing is read.
+    /// Skipping past the end is allowed. Later reads then return no data.
     @Override
     public long skip(long bytes) {
       long skipped = Math.clamp(bytes, 0, Long.MAX_VALUE - position);

@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/// The last step of a plug-in's summary. Flushes the answer now and then, which is where a job that
-/// was cancelled stops.
+/// Runs the final step of a plug-in's summary. It flushes the result periodically, which is where a
+/// cancelled job stops.
 record GuardedReduction(Plugin plugin, String instruction, Summary summary)
     implements Combine.Reduction {
   @Override

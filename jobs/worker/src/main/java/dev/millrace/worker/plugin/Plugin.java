@@ -11,12 +11,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A plug-in as its guards know it. Thread-safe.
+/// The state of one loaded plug-in that the guarding wrappers share: its class loader, threads,
+/// timeouts and count of abandoned calls. Thread-safe.
 final class Plugin {
   private static final Logger LOG = LoggerFactory.getLogger(Plugin.class);
 
-  /// The number of calls that were left behind and still run, after which the plug-in is no longer
-  /// called. Each such call uses a processor or memory.
+  /// Once this many abandoned calls are still running, the plug-in is no longer called. Each of
+  /// them consumes CPU time or memory.
   static final int LEFT_BEHIND = 4;
 
   private static final long IDLE_SECONDS = 10;
@@ -30,15 +31,15 @@ final class Plugin {
 
   /// How long a node waits for a plug-in.
   ///
-  /// @param answerNanos the time for questions before any work: its construction, its name, its
-  ///   call
-  /// @param stopNanos the time to end work that is no longer needed; less than the time that a job
-  ///   waits for its tasks to stop
+  /// @param answerNanos the time allowed for calls that precede any work, such as constructing an
+  ///   instruction or getting its name or call
+  /// @param stopNanos the time allowed for stopping work that is no longer needed. It is less than
+  ///   the time that a job waits for its tasks to stop
   record Timeouts(long answerNanos, long stopNanos) {
     static final Timeouts USUAL = new Timeouts(10_000_000_000L, 1_000_000_000L);
   }
 
-  /// @param jar the name of its file
+  /// @param jar the file name of the plug-in's jar
   Plugin(String jar, ClassLoader loader, Timeouts timeouts) {
     this.jar = jar;
     this.loader = loader;
@@ -46,7 +47,7 @@ final class Plugin {
     this.threads =
         new ThreadPoolExecutor(
             0,
-            Integer.MAX_VALUE, // Each call has a caller that waits, or counts as left behind.
+            Integer.MAX_VALUE, // Each call has a waiting caller or counts as left behind.
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
@@ -74,9 +75,9 @@ final class Plugin {
     return timeouts;
   }
 
-  /// The failure that the user sees when the plug-in breaks a rule.
+  /// Returns the error that the user sees when the plug-in breaks a rule.
   ///
-  /// @param instruction whose code ran; empty before the plug-in has any
+  /// @param instruction the instruction whose code ran, or empty if none has been loaded yet
   MillraceException failure(String instruction, String what, @Nullable Throwable cause) {
     return new MillraceException(
         ErrorCode.PLUGIN_FAILED, subject(instruction) + ": " + what + ": " + REMEDY, cause);
@@ -88,7 +89,7 @@ final class Plugin {
         : "instruction '" + instruction + "' of plug-in " + jar;
   }
 
-  /// Refuses another call while too many don't end.
+  /// Rejects a new call while too many abandoned calls are still running.
   void requireFewLeftBehind(String instruction) {
     int count = leftBehind.get();
     if (count >= LEFT_BEHIND) {

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What a plug-in threw, copied: nothing of it runs code of the plug-in any more, when it is logged
-/// or printed later. Made on the thread of the plug-in.
+/// A copy of an exception that a plug-in threw, so that logging or printing it later runs no
+/// plug-in code. The copy is made on the plug-in's thread.
 final class PluginFailure extends Exception {
   private static final long serialVersionUID = 1;
   private static final int TEXT = 1000;
@@ -43,7 +43,7 @@ final class PluginFailure extends Exception {
               .toArray(StackTraceElement[]::new);
       cause = thrown.getCause();
     } catch (Throwable e) {
-      // Its own methods throw: what is known by now is all there is.
+      // The exception's own methods threw, so keep whatever has been copied so far.
       description += " (which can't be described: " + e.getClass().getName() + ")";
     }
     PluginFailure copy =
@@ -53,7 +53,7 @@ final class PluginFailure extends Exception {
     return copy;
   }
 
-  /// What was thrown, and what caused it.
+  /// Describes the exception and its causes.
   String chain() {
     StringBuilder text = new StringBuilder(String.valueOf(getMessage()));
     for (Throwable e = getCause(); e != null; e = e.getCause()) {

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One call into a plug-in. A piece runs on the thread of its task ([#runHere]). Calls that have no
-/// task, or that can't check whether they are still wanted, run on a thread that the plug-in has
+/// One call into a plug-in. A piece runs on its task's thread ([#runHere]). Calls that have no
+/// task, or that can't check whether they are still wanted, run on one of the plug-in's own threads
 /// for parsing and reducing ([#runApart]).
 ///
 /// ```
@@ -33,16 +33,16 @@ import org.slf4j.LoggerFactory;
 /// requests fail in the same way, and the result is ignored. So a call that is *left behind* can
 /// continue to run, but can no longer use Millrace, and another thread may clean up after it.
 ///
-/// @param <T> what the plug-in returns
+/// @param <T> the type that the plug-in returns
 final class PluginInvocation<T> {
   private static final Logger LOG = LoggerFactory.getLogger(PluginInvocation.class);
   private static final long LOOK_NANOS = 50_000_000L;
 
-  /// Characters of a failure that a plug-in words itself.
+  /// The maximum length of an error message supplied by a plug-in.
   private static final int MESSAGE_CHARS = 2000;
 
-  /// Frames that must be free on the stack before Millrace works for the plug-in. They are at least
-  /// 32 KiB, even when compiled.
+  /// The number of stack frames that must be free before Millrace serves a plug-in's request. They
+  /// amount to at least 32 KiB, even when compiled.
   private static final int FREE_FRAMES = 4096;
 
   /// The plug-in's code.
@@ -50,7 +50,8 @@ final class PluginInvocation<T> {
     T run() throws Exception;
   }
 
-  /// What Millrace does for the plug-in. It throws when the work is no longer wanted.
+  /// An operation that Millrace performs for the plug-in. It throws if the work is no longer
+  /// wanted.
   interface Request {
     void serve() throws IOException;
   }
@@ -67,8 +68,8 @@ final class PluginInvocation<T> {
   private final CountDownLatch ended = new CountDownLatch(1);
   private final AtomicReference<@Nullable Exception> stopped = new AtomicReference<>();
 
-  /// This lock is held while a request is served. It is fair, so that a busy writer can't keep
-  /// looks away.
+  /// Held while a request is being served. It is fair, so that a busy writer can't starve the
+  /// periodic checks.
   private final ReentrantLock lock = new ReentrantLock(true);
 
   @GuardedBy("lock")
@@ -78,7 +79,7 @@ final class PluginInvocation<T> {
   private volatile @Nullable Thread thread;
   private volatile Runnable onStop = () -> {};
 
-  /// @param instruction its name; empty before it is known
+  /// @param instruction the instruction's name, or empty if that isn't known yet
   /// @param step what the plug-in is asked to do, for messages
   PluginInvocation(Plugin plugin, String instruction, String step) {
     this.plugin = plugin;
@@ -86,12 +87,13 @@ final class PluginInvocation<T> {
     this.step = step;
   }
 
-  /// Runs `body` on this thread, which is that of `task`. When the call is left behind, the task is
-  /// given up.
+  /// Runs `body` on the current thread, which must be the thread of `task`. If the call is left
+  /// behind, the task is failed without waiting for it.
   ///
-  /// @throws MillraceException what the plug-in threw, when that is the user's failure or one that
-  ///   may pass; PLUGIN_FAILED for everything else that it threw
-  /// @throws IOException and all else: what a request failed with
+  /// @throws MillraceException the plug-in's own error if it is a user error or may be temporary,
+  ///   or PLUGIN_FAILED for anything else that the plug-in threw
+  /// @throws IOException if a request failed with it. A request's unchecked exceptions are rethrown
+  ///   too
   T runHere(Body<T> body, TaskContext task) throws IOException {
     plugin.requireFewLeftBehind(instruction);
     onStop =
@@ -104,10 +106,10 @@ final class PluginInvocation<T> {
     return result();
   }
 
-  /// Runs `body` on one of the plug-in's threads and waits for its end.
+  /// Runs `body` on one of the plug-in's threads, and waits for it to end.
   ///
-  /// @param look served 20 times a second meanwhile
-  /// @throws IOException as [#runHere]
+  /// @param look a check that is run 20 times a second while waiting
+  /// @throws IOException as for [#runHere]
   T runApart(Body<T> body, Request look) throws IOException {
     plugin.requireFewLeftBehind(instruction);
     plugin.execute(() -> execute(body));
@@ -118,9 +120,9 @@ final class PluginInvocation<T> {
     return result();
   }
 
-  /// Runs `body` as [#runApart] does, no longer than a plug-in has for an answer.
+  /// Runs `body` like [#runApart], but fails if the plug-in doesn't respond within its time limit.
   ///
-  /// @throws MillraceException as [#runHere]
+  /// @throws MillraceException as for [#runHere]
   T answer(Body<T> body) {
     long most = plugin.timeouts().answerNanos();
     long[] waited = {0};
@@ -138,7 +140,7 @@ final class PluginInvocation<T> {
     }
   }
 
-  /// Returns whether the call has ended. An interrupt stops it.
+  /// Waits for the call to end, and returns whether it has. An interrupt stops the call.
   private boolean awaitEnd(long mostNanos) {
     try {
       return ended.await(mostNanos, TimeUnit.NANOSECONDS);
@@ -151,10 +153,10 @@ final class PluginInvocation<T> {
     }
   }
 
-  /// Waits a short time for the end, after which the call is left behind. A slow request is not the
-  /// plug-in's fault, so the time begins again while one is served.
+  /// Waits briefly for a stopped call to end, and otherwise leaves it behind. A slow request isn't
+  /// the plug-in's fault, so the wait restarts while a request is being served.
   ///
-  /// @param cleanUp runs when the call is left behind, before its thread can go on
+  /// @param cleanUp runs if the call is left behind, before its thread can continue
   private void awaitStop(Runnable cleanUp) {
     do {
       if (awaitEnd(plugin.timeouts().stopNanos())) {
@@ -218,12 +220,12 @@ final class PluginInvocation<T> {
     } finally {
       thread = null;
       own.setContextClassLoader(before);
-      Thread.interrupted(); // The plug-in's interrupt ends with its call.
+      Thread.interrupted(); // Clear any interrupt that the plug-in set.
       noteEnd();
     }
   }
 
-  /// What the plug-in says to the user of the input, or of the options.
+  /// Converts a plug-in's complaint about the input or the options into a user error.
   private MillraceException refusal(InstructionException failure) {
     return new MillraceException(
         ErrorCode.BAD_INPUT,
@@ -291,7 +293,8 @@ final class PluginInvocation<T> {
     }
   }
 
-  /// Why the call was stopped. It is a copy, since the plug-in may change it.
+  /// Returns the reason why the call was stopped. It is a copy, because the plug-in could modify
+  /// it.
   private MillraceException stopFailure() {
     Exception why = stopped.get();
     if (why instanceof MillraceException failure) {
@@ -306,8 +309,8 @@ final class PluginInvocation<T> {
     return Thread.currentThread().equals(thread);
   }
 
-  /// Throws unless [#isOwnThread]. It also stops the call then, whose answer would lack what was
-  /// asked for.
+  /// Throws unless [#isOwnThread] is true. The call is then also stopped, because its result would
+  /// be missing the effect of the rejected request.
   ///
   /// @param what what the plug-in does, as in `it read`
   void requireOwnThread(String what) {
@@ -318,7 +321,7 @@ final class PluginInvocation<T> {
     }
   }
 
-  /// What the plug-in does that it may not.
+  /// Returns the error for something that the plug-in isn't allowed to do.
   MillraceException failure(String what) {
     return plugin.failure(instruction, step + ": " + what, null);
   }

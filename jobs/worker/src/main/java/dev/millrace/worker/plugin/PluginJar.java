@@ -26,11 +26,11 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// One jar of the plug-ins' folder, with a class loader of its own.
+/// One jar in the plug-ins folder, with its own class loader.
 final class PluginJar implements AutoCloseable {
   static final String SERVICE = "META-INF/services/" + Instruction.class.getName();
 
-  /// What a jar has instead that was built against the interface before this one.
+  /// The service file found in jars that were built against the previous plug-in interface.
   private static final String OLD_SERVICE =
       "META-INF/services/dev.millrace.compute.program.Instruction";
 
@@ -56,7 +56,7 @@ final class PluginJar implements AutoCloseable {
     return String.valueOf(file.getFileName());
   }
 
-  /// A jar that is left out, and why.
+  /// Thrown when a jar can't be used and is skipped.
   static final class Unusable extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -73,7 +73,7 @@ final class PluginJar implements AutoCloseable {
     }
   }
 
-  /// Opens a jar and looks whether it says that it has instructions.
+  /// Opens a jar, and checks that it declares instructions.
   static PluginJar open(Path file, Plugin.Timeouts timeouts) throws Unusable {
     if (!Files.isRegularFile(file)) {
       throw unusable("it is not a file", "put the plug-in's jar there");
@@ -106,7 +106,7 @@ final class PluginJar implements AutoCloseable {
     return plugin.jar();
   }
 
-  /// The first eight bytes of its SHA-256, so it is the same for every copy of the jar.
+  /// The first eight bytes of the jar's SHA-256, which are the same for every copy of it.
   long version() {
     return version;
   }
@@ -119,7 +119,7 @@ final class PluginJar implements AutoCloseable {
     }
   }
 
-  /// Makes its instructions and asks them who they are.
+  /// Instantiates the jar's instructions, and validates their descriptions.
   List<GuardedInstruction> load() throws Unusable {
     PluginInvocation<List<GuardedInstruction>> call = new PluginInvocation<>(plugin, "", "loading");
     List<GuardedInstruction> found;
@@ -228,7 +228,6 @@ final class PluginJar implements AutoCloseable {
     return "loading: " + Text.printable(chain, REASON) + ": " + remedy;
   }
 
-  /// Lets go of the file.
   @Override
   public void close() throws IOException {
     loader.close();

@@ -7,18 +7,19 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the plug-ins' tasks of one slot use one after the other, kept by the slot. Belongs to the
-/// slot's thread.
+/// The resources that plug-ins keep between successive tasks of one slot. Only the slot's thread
+/// may use it.
 final class PluginResources implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PluginResources.class);
 
   private final Map<Plugin, Kept> byPlugin = new HashMap<>();
 
-  /// What one plug-in has. Belongs to the thread of the call that runs.
+  /// One plug-in's resources. Only the thread of the running call may use them.
   static final class Kept {
     private final Map<Class<?>, AutoCloseable> things = new HashMap<>();
 
-    /// Returns the resource of a type, or null if the plug-in makes nothing.
+    /// Returns the resource of a type, creating it if necessary. Returns null if the plug-in's
+    /// supplier does.
     <T extends AutoCloseable> T get(Class<T> type, Supplier<T> make) {
       return type.cast(things.computeIfAbsent(type, _ -> make.get()));
     }

@@ -2,8 +2,8 @@ package dev.millrace.worker.plugin;
 
 import dev.millrace.plugin.Instruction;
 
-/// What plug-ins see of this process beside the JDK: their interface and the API of logs. So their
-/// libraries may be of other versions than Millrace's.
+/// The parent class loader of plug-ins. Besides the JDK, it exposes only the plug-in interface and
+/// the logging API, so plug-ins can use different library versions than Millrace does.
 final class PluginView extends ClassLoader {
   private final ClassLoader millrace = PluginView.class.getClassLoader();
 

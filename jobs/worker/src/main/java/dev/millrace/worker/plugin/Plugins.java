@@ -18,18 +18,19 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The plug-ins of a home: every jar of one folder, in the order of their names, each with a class
-/// loader of its own below Millrace's. A jar that can't be used is left out as a whole, with one
-/// line in the log; the others are loaded all the same. See decision 14.
+/// Loads a home's plug-ins: every jar in one folder, in name order, each with its own class loader
+/// below Millrace's. An unusable jar is skipped entirely, with one line in the log, and the others
+/// are still loaded. See decision 14.
 public final class Plugins implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Plugins.class);
 
   private static final String MILLRACE = "one that comes with Millrace";
 
-  /// Names that were free in release 0.2. A plug-in that has one of them keeps it.
+  /// Built-in instruction names that were unused in release 0.2. A plug-in that has one of them
+  /// overrides the built-in instruction.
   private static final Set<String> REPLACEABLE = Set.of("archive", "sql");
 
-  /// Jars that are loaded; more are left out.
+  /// The maximum number of jars that are loaded. Any others are skipped.
   static final int JARS = 64;
 
   private final List<PluginJar> jars = new ArrayList<>();
@@ -40,9 +41,9 @@ public final class Plugins implements AutoCloseable {
 
   private Plugins() {}
 
-  /// Loads what is in `folder`, which may be missing.
+  /// Loads the plug-ins in `folder`, which doesn't have to exist.
   ///
-  /// @param builtIn whose names plug-ins can't take
+  /// @param builtIn the built-in instructions, whose names plug-ins can't use
   public static Plugins load(Path folder, Instructions builtIn) {
     return load(folder, builtIn, Plugin.Timeouts.USUAL);
   }
@@ -144,7 +145,7 @@ public final class Plugins implements AutoCloseable {
     return new TreeMap<>(versions);
   }
 
-  /// Lets go of the jars. Instructions must not be called any more.
+  /// Closes the jars. Their instructions must not be called afterwards.
   @Override
   public void close() {
     for (PluginJar jar : jars) {

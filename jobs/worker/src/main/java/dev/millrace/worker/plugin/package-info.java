@@ -1,6 +1,11 @@
-/// Instructions that come from elsewhere: loads their jars from a home's `plugins` folder, and
-/// stands between them and the node, so that one that throws, lies or never ends harms its own jobs
-/// alone. This is not a sandbox: a plug-in has all rights of the process.
+/// Loads plug-in instructions from a home's `plugins` folder, and guards calls into them, so that a
+/// plug-in that throws, returns invalid values or hangs harms only its own jobs. This is not a
+/// sandbox: a plug-in has all the permissions of the process.
+///
+/// Start with `Plugins`, which loads each `PluginJar` and wraps its instructions in
+/// `GuardedInstruction`. A task runs the resulting `GuardedCall`, which gives the plug-in a
+/// `GuardedPiece` to read and a `GuardedOutput` to write to. Every call into plug-in code goes
+/// through `PluginInvocation`, which can abandon a call that doesn't stop.
 @NullMarked
 package dev.millrace.worker.plugin;
 

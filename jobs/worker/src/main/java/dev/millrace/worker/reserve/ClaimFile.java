@@ -8,10 +8,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/// A claim and its process, as the name of an empty file:
+/// A resource claim and its owning process, encoded as the name of an empty file:
 /// `PROCESS_START_ARRIVAL_BYTES_MILLICORES.granted`, or `.waiting`. Other releases on the same
 /// machine read these names too.
-
 record ClaimFile(long process, long startTicks, ResourceClaim claim) {
   private static final Pattern NAME =
       Pattern.compile(

@@ -24,11 +24,11 @@ final class ClaimFolder {
     this.path = path;
   }
 
-  /// The folder in the first of `parents` where this user can have one. It is created when it is
-  /// missing.
+  /// Opens the claims folder in the first of `parents` where this user can own one, creating it if
+  /// necessary.
   static ClaimFolder open(List<Path> parents) throws IOException {
     int user = ProcessUser.id().orElseThrow();
-    // The id of a process has a meaning only in its namespace.
+    // A process id is only meaningful within its PID namespace.
     Object namespace = Files.getAttribute(Path.of("/proc/self/ns/pid"), "unix:ino");
     var mode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
     for (Path parent : parents) {
@@ -64,8 +64,8 @@ final class ClaimFolder {
     }
   }
 
-  /// The claims that count besides `own`. Those of processes that have ended are removed. A stopped
-  /// process keeps what it has, but no one waits for its turn.
+  /// Returns the effective claims other than `own`, and deletes those of processes that have ended.
+  /// A suspended process keeps its granted claims, but its waiting claims don't hold up others.
   List<ResourceClaim> others(ClaimFile own) throws IOException {
     List<ClaimFile> files;
     try (Stream<Path> entries = Files.list(path)) {

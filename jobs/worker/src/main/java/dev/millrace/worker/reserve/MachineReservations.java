@@ -22,12 +22,12 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class MachineReservations implements Reservations {
   private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
-  /// One part in this many of the memory is left to the system and the nodes.
+  /// The memory left for the system and the nodes is the total divided by this.
   private static final int KEPT_PARTS = 10;
 
   private static final long MIN_KEPT_BYTES = 512 * ByteUnits.MIB;
 
-  /// Makes the arrivals of this process differ.
+  /// Keeps the arrival times of this process's claims unique.
   private static final AtomicLong LAST_ARRIVAL = new AtomicLong();
 
   private final List<Path> parents;
@@ -36,16 +36,17 @@ public final class MachineReservations implements Reservations {
   /// When this process started, or 0 before the first claim.
   private volatile long startTicks;
 
-  /// @param parents where the folder of the claims may be, the best first
+  /// @param parents candidate locations for the claims folder, in order of preference
   public MachineReservations(List<Path> parents, Resources capacity) {
     this.parents = List.copyOf(parents);
     this.capacity = capacity;
   }
 
-  /// The reservations of this machine. Nothing is reserved on systems other than Linux.
+  /// Opens this machine's reservations. Nothing is reserved on systems other than Linux.
   ///
-  /// @param configured the capacity, where 0 stands for what the machine has
-  /// @param fallback a folder of this node, for a machine without shared memory
+  /// @param configured the configured capacity, where 0 means that it is derived from the machine's
+  ///   size
+  /// @param fallback a folder of this node, used if the machine has no shared memory
   public static Reservations open(Resources configured, Path fallback) {
     return MachineSize.read()
         .<Reservations>map(size ->
@@ -53,7 +54,7 @@ public final class MachineReservations implements Reservations {
         .orElse(NONE);
   }
 
-  /// Even the smallest machine holds one command with the default limits.
+  /// Computes the capacity. Even the smallest machine fits one command with the default limits.
   static Resources capacityOf(MachineSize size, Resources configured) {
     long keptBytes = Math.max(MIN_KEPT_BYTES, size.memoryBytes() / KEPT_PARTS);
     long usualBytes = Math.max(TaskLimits.USUAL.memoryBytes(), size.memoryBytes() - keptBytes);
@@ -75,7 +76,7 @@ public final class MachineReservations implements Reservations {
     ClaimFolder folder = ClaimFolder.open(parents);
     ClaimFile waiting = newClaim(demand);
     ClaimFile granted = waiting.withGranted(true);
-    // With room to spare, nothing has to keep the claim's place in the queue.
+    // Fast path: if resources are free, no waiting claim is needed to hold a place in the queue.
     if (confirm(folder, granted)) {
       return () -> folder.remove(granted);
     }
@@ -91,7 +92,8 @@ public final class MachineReservations implements Reservations {
     }
   }
 
-  /// All processes of a Linux machine read the same monotonic clock.
+  /// Creates a claim. Arrival times are comparable across processes, because all processes on a
+  /// Linux machine read the same monotonic clock.
   private ClaimFile newClaim(Resources demand) throws IOException {
     long arrival = LAST_ARRIVAL.updateAndGet(last -> Math.max(last + 1, Clock.system().nanoTime()));
     long process = ProcessHandle.current().pid();

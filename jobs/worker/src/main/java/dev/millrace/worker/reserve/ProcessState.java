@@ -6,11 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// What Linux says about a process (`proc_pid_stat(5)`).
+/// The state of a process as Linux reports it (`proc_pid_stat(5)`).
 ///
-/// @param startTicks distinguishes it from an earlier process with the same id
-/// @param stopped by a signal, such as that of Ctrl-Z
-
+/// @param startTicks the start time, which distinguishes the process from an earlier one with the
+///   same id
+/// @param stopped whether a signal has suspended the process, as Ctrl-Z does
 record ProcessState(long startTicks, boolean stopped) {
   /// The index of `starttime` among the fields after the name.
   private static final int START_FIELD = 19;
@@ -18,7 +18,7 @@ record ProcessState(long startTicks, boolean stopped) {
   /// Reads the state of a process. Returns nothing if it has ended, even if its parent has not
   /// noticed yet.
   ///
-  /// @throws IOException when that is not known
+  /// @throws IOException if the state can't be determined
   static Optional<ProcessState> of(long process) throws IOException {
     Path file = Path.of("/proc/" + process + "/stat");
     String line;

@@ -5,7 +5,6 @@ import dev.millrace.net.Registration;
 import java.io.IOException;
 
 /// Reserves memory and cores for the commands of a worker. Thread-safe.
-
 public interface Reservations {
   /// Grants everything at once.
   Reservations NONE =
@@ -21,12 +20,13 @@ public interface Reservations {
         }
       };
 
-  /// What all commands may reserve together.
+  /// The total resources that all commands together may reserve.
   Resources capacity();
 
-  /// Waits until there is room, and keeps it until the result is closed.
+  /// Waits until the resources are available, and reserves them until the returned registration is
+  /// closed.
   ///
-  /// @param demand at most the capacity
-  /// @param whileWaiting called at least twice a second; it ends the wait by throwing
+  /// @param demand must not exceed the capacity
+  /// @param whileWaiting called at least twice a second. It can end the wait by throwing
   Registration reserve(Resources demand, Runnable whileWaiting) throws IOException;
 }

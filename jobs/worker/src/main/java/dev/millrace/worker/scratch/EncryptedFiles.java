@@ -13,8 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/// The bytes of the scratch files of one run. Each file has a number, and reads as zeros wherever
-/// it was not written. The caller knows the sizes. Not thread-safe.
+/// Stores the contents of one run's scratch files, encrypted on disk. Files are identified by
+/// number, and unwritten ranges read as zeros. The caller tracks their sizes. Not thread-safe.
 final class EncryptedFiles implements AutoCloseable {
   private static final int BATCH_BLOCKS = 32;
   private static final int MAX_OPEN = 32;
@@ -22,10 +22,10 @@ final class EncryptedFiles implements AutoCloseable {
   private final Path folder;
   private final EncryptedBlocks blocks;
 
-  /// The least recently used is first.
+  /// The open files, least recently used first.
   private final SequencedMap<Long, RandomAccessFile> open = new LinkedHashMap<>();
 
-  /// @param folder is created, and removed at the end
+  /// @param folder created here, and removed on close
   EncryptedFiles(Path folder, SecureRandom random) throws IOException {
     this.folder =
         Files.createDirectories(

@@ -26,22 +26,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives commands scratch folders on a disk, through one FUSE mount. Each run has a key that exists
-/// only in memory, so what a killed process or a power cut leaves can't be read. It changes nothing
-/// on the machine before its first use. Thread-safe. See decision 118.
+/// Gives commands scratch folders on disk, through one FUSE mount. Each run has a key that exists
+/// only in memory, so data left behind by a killed process or a power cut can't be read. Nothing on
+/// the machine is changed before first use. Thread-safe. See decision 118.
 public final class EncryptedScratch implements DiskScratch {
   private static final Logger LOG = LoggerFactory.getLogger(EncryptedScratch.class);
 
-  /// The names of all files may take one part in this many of the heap.
+  /// File names may use at most the heap size divided by this.
   private static final int NAME_PARTS = 6;
 
-  /// The contents of small files may take one part in this many of the heap.
+  /// The contents of small files may use at most the heap size divided by this.
   private static final int CONTENT_PARTS = 16;
 
   private static final int NAME_BYTES = 16;
   private static final long CACHE_BYTES = 24 * ByteUnits.MIB;
 
-  /// How long a mount that was refused is not tried again.
+  /// How long to wait before retrying a failed mount.
   private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
 
   private final ScratchDisk disk;
@@ -103,7 +103,8 @@ public final class EncryptedScratch implements DiskScratch {
     return Text.hex(bytes);
   }
 
-  /// The folder above is not created: it may be on a disk that is not mounted.
+  /// Creates the storage for one run. The scratch folder's parent isn't created, because it may be
+  /// on a disk that isn't mounted.
   private EncryptedFiles files() {
     try {
       if (!Files.isDirectory(Objects.requireNonNull(disk.folder().getParent()))) {

@@ -37,7 +37,7 @@ final class FileContent {
   private final ScratchSpace space;
   private final int number;
 
-  /// It is only changed under the lock, but `stat` must not wait for a slow write.
+  /// Written only under the lock, but volatile so that `stat` doesn't wait for a slow write.
   private volatile long sizeBytes;
 
   /// The bytes in memory, followed by zeros. Null when they are somewhere else.
@@ -70,7 +70,7 @@ final class FileContent {
     return sizeBytes;
   }
 
-  /// The bytes, if they are in the store. This ends an upload that is under way.
+  /// Returns the stored file if the bytes are in the store, first finishing any upload in progress.
   synchronized Optional<StoredFile> inStore() {
     if (upload != null && stored == null) {
       stored = upload.finish();
@@ -78,8 +78,8 @@ final class FileContent {
     return Optional.ofNullable(stored);
   }
 
-  /// Fills `target`, unless the file ends before. If the bytes are in the store, it returns them
-  /// instead, so that the caller can fetch them without the lock.
+  /// Fills `target`, up to the end of the file. If the bytes are in the store, returns the stored
+  /// file instead, so that the caller can fetch them without holding the lock.
   synchronized Optional<StoredFile> read(ByteBuffer target, long offset) {
     Optional<StoredFile> remote = inStore();
     int length = Math.clamp(sizeBytes - offset, 0, target.remaining());

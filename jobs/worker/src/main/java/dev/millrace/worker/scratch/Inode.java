@@ -25,7 +25,7 @@ final class Inode {
   /// Whether [#mode] and [#modified] must still be read from [#origin].
   boolean undescribed;
 
-  /// The folder and the name that the inode got last. The root is its own folder.
+  /// The inode's most recent parent folder and name. The root is its own parent.
   Inode folder = this;
 
   String name = "";

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// One `open` of a file in a [ScratchTree]. Thread-safe.
+/// One open handle to a file in a [ScratchTree]. Thread-safe.
 final class OpenFile implements FileTree.Handle {
   /// Reads ahead in one stored file.
   private record Reader(StoredFile source, FileTree.Handle blocks) {}

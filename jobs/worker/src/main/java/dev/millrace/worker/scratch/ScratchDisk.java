@@ -8,12 +8,11 @@ import java.util.function.LongUnaryOperator;
 
 /// The folder in which a worker keeps the encrypted scratch files of its commands.
 ///
-/// @param folder used for nothing else; it is made and removed as needed
+/// @param folder a dedicated folder, which is created and removed as needed
 /// @param headRoom the bytes that the store keeps free, for a disk of a given size
-
 public record ScratchDisk(Path folder, LongUnaryOperator headRoom) {
-  /// The bytes that scratch may still take. It leaves twice the head-room, so that the store can
-  /// still write when scratch can't.
+  /// The disk space that scratch files may still use. They leave twice the store's reserved space
+  /// free, so that the store can still write when scratch is full.
   long freeBytes() {
     return Math.max(
         0,

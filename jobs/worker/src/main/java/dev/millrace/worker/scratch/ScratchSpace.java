@@ -15,10 +15,11 @@ import java.util.function.Supplier;
 /// Keeps the scratch of one run within its limits: its size, the free space of the disk, and the
 /// worker's heap. Thread-safe.
 final class ScratchSpace implements AutoCloseable {
-  /// The bytes of the heap that all runs of a worker share.
+  /// The heap budgets, in bytes, that all runs of a worker share.
   ///
-  /// @param names for the names of files. A run that needs more fails
-  /// @param contents for the bytes of small files. Files that don't fit are written to the disk
+  /// @param names the budget for file names. A run that exceeds it fails
+  /// @param contents the budget for the contents of small files. Files that don't fit are written
+  ///   to disk
   record Heap(Semaphore names, Semaphore contents) {}
 
   private final ScratchDisk disk;
@@ -143,7 +144,7 @@ final class ScratchSpace implements AutoCloseable {
     }
   }
 
-  /// The kernel sends the last calls for a file after its process has ended.
+  /// Rejects calls after close. The kernel can still send them after a file's process has ended.
   @GuardedBy("this")
   private void requireOpen() {
     if (closed) {

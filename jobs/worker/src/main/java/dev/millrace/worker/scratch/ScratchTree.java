@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe. The tree's lock is never held while a [FileContent] is read or changed, so a slow
 /// transfer delays only the programs that use that file.
 public final class ScratchTree implements InodeTree, AutoCloseable {
-  /// The heap for an inode and an entry in a folder, without their texts.
+  /// The heap used by an inode and its folder entry, excluding their strings.
   private static final int ENTRY_BYTES = 384;
 
   private static final int HANDLE_BYTES = 128;
@@ -182,7 +182,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     return ENTRY_BYTES + Character.BYTES * (name.length() + targetLength);
   }
 
-  /// Gives an inode a further name, and returns the inode that had this name before.
+  /// Links an inode under a name, and returns the inode that previously had that name, if any.
   @GuardedBy("this")
   private @Nullable Inode add(Inode folder, String name, Inode inode) {
     space.takeHeap(heapBytes(name, inode));
@@ -323,7 +323,8 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     }
   }
 
-  /// Ends one use of a file. After the last one, its upload ends, or its bytes are freed.
+  /// Closes one handle of a file. After the last one, the file's upload is finished, or its bytes
+  /// are freed if it has been deleted.
   void closed(Inode file) {
     boolean last;
     synchronized (this) {

@@ -2,13 +2,13 @@ package dev.millrace.worker.slice;
 
 import java.util.OptionalLong;
 
-/// Where the processor time of a thread comes from.
+/// A source of per-thread CPU time.
 public interface CpuTime {
-  /// What the calling thread has used in all, nanoseconds; absent where the system doesn't say.
-  /// Takes some microseconds. Not for virtual threads.
+  /// Returns the calling thread's total CPU time in nanoseconds, or empty if the system doesn't
+  /// report it. Takes a few microseconds. Don't call it on a virtual thread.
   OptionalLong ofThisThread();
 
-  /// The system's own account, where there is one.
+  /// Returns the source that uses the operating system's accounting, where that is available.
   static CpuTime ofSystem() {
     return new SystemCpuTime();
   }

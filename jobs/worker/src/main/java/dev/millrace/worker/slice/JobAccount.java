@@ -3,35 +3,36 @@ package dev.millrace.worker.slice;
 import dev.millrace.model.JobId;
 import dev.millrace.model.Priority;
 
-/// What one job has used of this worker, over all its pipelines: a large job of many small pieces
-/// must not stay young for ever. Belongs to [JobAccounts].
+/// One job's usage of this worker, summed over all its pipelines, so that a large job with many
+/// small pieces isn't treated as a small job forever. Owned by [JobAccounts].
 final class JobAccount {
   final JobId job;
 
-  /// Tells jobs apart that are equal in all else; the lower one came first.
+  /// Breaks ties between otherwise equal jobs. The job with the lower number came first.
   final long number;
 
   Priority priority;
 
-  /// Pipelines that are here, and of these the ones that want a slot and that have one.
+  /// The number of the job's pipelines on this worker, followed by how many are waiting and
+  /// running.
   int pipelines;
 
   int waiting;
   int running;
 
-  /// Processor time that its pipelines reported, not charged.
+  /// The CPU time that the job's pipelines have reported, not weighted by priority.
   long usedNanos;
 
-  /// How long slots were held since the pipelines in them reported, not charged. Stands for the
-  /// processor time until that is known.
+  /// The slot time held since the pipelines last reported, not weighted by priority. It stands in
+  /// for CPU time until that is known.
   long unreportedNanos;
 
   int level;
 
-  /// What the job had of its level's time while others waited.
+  /// The charged time that the job has received in its level while other pipelines were waiting.
   long servedNanos;
 
-  /// When the job was last given a slot, in the order of all such events; 0 before the first.
+  /// The sequence number of the job's latest slot grant, or 0 before the first.
   long turn;
 
   JobAccount(JobId job, long number, Priority priority) {

@@ -9,26 +9,28 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// What jobs and levels have had, and so which job is next: start-time fair queueing (Goyal, Vin
-/// and Cheng, 1996) at two heights.
+/// Tracks the time that jobs and levels have received, and decides which job runs next. It uses
+/// start-time fair queueing (Goyal, Vin and Cheng, 1996) twice: among the levels, and among the
+/// jobs in each level.
 ///
-/// A level has a *pace*: its charged time, weighted so that levels that get their targets keep
-/// pace. In a level each job has what it was *served*. Both count only time during which some
-/// pipeline waited: to use a slot that no other wanted costs nothing.
+/// Each level has a *pace*: its charged time, weighted so that all levels advance equally fast when
+/// each gets its target share. Within a level, each job has a *served* time. Both count only time
+/// during which some pipeline was waiting, so using an uncontended slot costs nothing.
 ///
-/// The *virtual* pace is that of the level that was given a slot last, and so for jobs in a level.
-/// Who begins to wait, or comes to another level, is lifted to it: gets its share from then on, but
-/// nothing for the past, when it wanted less. Without that, a level that was away, or had less than
-/// its share because it had few pipelines, would come back with a far lower pace, and starve the
-/// others until it has caught up. Only level 0 may have saved something, a small quantum for each
-/// slot: so a small job begins at once in as many slots as it can use.
+/// The *virtual* pace is that of the level that most recently got a slot, and each level likewise
+/// has a virtual served time. When a job starts waiting or changes level, it and its level are
+/// raised to these virtual values. They get their share from then on, but no credit for the past,
+/// when they wanted less. Otherwise a level that was idle, or had too few pipelines to use its
+/// share, would return with a far lower pace and starve the others until it caught up. Only level 0
+/// may keep some credit, one small quantum per slot, so that a small job starts immediately in as
+/// many slots as it can use.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 final class JobAccounts {
-  /// Jobs without a pipeline here whose use is remembered, those left last.
+  /// How many of the most recent jobs with no pipeline on this worker have their usage remembered.
   static final int IDLE_JOBS = 10_000;
 
-  /// The most processor time of one report that counts beside the time that the slot was held.
+  /// The most CPU time that one report can charge beyond the time for which the slot was held.
   static final long MAX_BESIDE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final Map<JobId, JobAccount> present = new LinkedHashMap<>();
@@ -46,8 +48,8 @@ final class JobAccounts {
   private long settledNanos;
   private long opened;
 
-  /// The next first: the level that has had the least of its target, the lower one of equals; in a
-  /// level the job that was served the least.
+  /// The scheduling order. The level that is furthest behind its target comes first, and the lower
+  /// level wins a tie. Within a level, the job that has been served least comes first.
   final Comparator<JobAccount> order =
       Comparator.<JobAccount>comparingLong(account -> paceNanos(account.level))
           .thenComparingInt(account -> account.level)
@@ -64,12 +66,12 @@ final class JobAccounts {
     return paceNanos[level];
   }
 
-  /// The time up to which all is accounted for.
+  /// The time up to which all accounts are up to date.
   long settledNanos() {
     return settledNanos;
   }
 
-  /// The account for one more pipeline of a job. What it used before is still on it.
+  /// Returns a job's account for a new pipeline. The job's earlier usage is preserved.
   JobAccount open(JobId job, Priority priority) {
     JobAccount account = present.get(job);
     if (account == null) {
@@ -101,7 +103,7 @@ final class JobAccounts {
     }
   }
 
-  /// A pipeline of the job begins to wait; to be called before it is counted.
+  /// Called when a pipeline of the job starts waiting, before it is counted as waiting.
   void want(JobAccount account) {
     if (account.waiting == 0) {
       lift(account);
@@ -118,17 +120,18 @@ final class JobAccounts {
     return level == 0 ? Levels.SMALL_QUANTUM_NANOS * slots : 0;
   }
 
-  /// A pipeline of the job begins a quantum: none that waits is before it.
+  /// Advances the virtual times when a pipeline of the job starts a quantum. No waiting pipeline
+  /// ranks ahead of it.
   void dispatched(JobAccount account) {
     int level = account.level;
     virtualPaceNanos = Math.max(virtualPaceNanos, paceNanos[level]);
     virtualServedNanos[level] = Math.max(virtualServedNanos[level], account.servedNanos);
   }
 
-  /// Brings all accounts up to now: since the last time running pipelines ran, and nothing else
-  /// changed.
+  /// Charges all running jobs up to `now`, assuming that nothing has changed since the previous
+  /// call.
   ///
-  /// @param contended whether a pipeline waited meanwhile
+  /// @param contended whether a pipeline was waiting during that time
   void settle(long now, boolean contended) {
     long passed = now - settledNanos;
     Check.that(passed >= 0, "time went back by %d ns", -passed);
@@ -142,8 +145,8 @@ final class JobAccounts {
     }
   }
 
-  /// Slots were held. The time goes to each level that the job passes meanwhile: else a long slice
-  /// that began at level 0 would be held against all small jobs.
+  /// Charges a job for slot time, dividing it among the levels that the job passes through.
+  /// Otherwise a long slice that began at level 0 would count against all small jobs.
   private void hold(JobAccount account, long nanos, boolean contended) {
     for (long left = nanos; left > 0; ) {
       long part = Math.min(left, Levels.roomNanos(account.priority, account.chargedNanos()));
@@ -162,10 +165,10 @@ final class JobAccounts {
     paceNanos[account.level] += Levels.pace(account.level, charged);
   }
 
-  /// Processor time takes the place of the time that a slot was held. What it is more counts as if
-  /// a slot had been held for it, up to 30 s.
+  /// Replaces the provisional slot time with the reported CPU time. Any excess of CPU time is
+  /// charged as if a slot had been held for it, up to 30 s.
   ///
-  /// @param contended whether a pipeline waits
+  /// @param contended whether a pipeline is waiting
   void report(JobAccount account, long heldNanos, long cpuNanos, boolean contended) {
     long beside = Math.clamp(cpuNanos - heldNanos, 0, MAX_BESIDE_NANOS);
     hold(account, beside, contended);
@@ -183,9 +186,9 @@ final class JobAccounts {
     }
   }
 
-  /// Checks what must hold of one account.
+  /// Checks the invariants of one account.
   ///
-  /// @param heldNanos what its pipelines held and did not report
+  /// @param heldNanos the slot time that the job's pipelines have held but not reported
   void verify(JobAccount account, long heldNanos) {
     JobId job = account.job;
     Check.that(present.get(job) == account, "job %s: not known", job);

@@ -3,13 +3,13 @@ package dev.millrace.worker.slice;
 import dev.millrace.model.Priority;
 import java.util.concurrent.TimeUnit;
 
-/// The levels of the feedback queue: 0 is for what has used the least. Each level's target is half
-/// the time of the level before it.
+/// The levels of the multilevel feedback queue. Level 0 holds the jobs that have used the least
+/// time, and each level's target share is half that of the level before it.
 ///
-/// Time is *charged* by priority: a second of a job of high priority counts as a quarter of one, of
-/// low priority as four. So an urgent job stays small for four times as long, and gets four times
-/// as much as a normal one of its level. All accounts are in charged nanoseconds unless they say
-/// otherwise.
+/// Time is *charged* according to priority: one second counts as a quarter of a second for a
+/// high-priority job, and as four seconds for a low-priority job. An urgent job therefore counts as
+/// small for four times as long, and gets four times as much time as a normal job in its level. All
+/// accounts are in charged nanoseconds unless stated otherwise.
 final class Levels {
   static final int COUNT = 5;
 
@@ -32,7 +32,7 @@ final class Levels {
 
   private Levels() {}
 
-  /// The level of a job that has used so much.
+  /// Returns the level of a job with the given charged time.
   static int of(long chargedNanos) {
     int level = COUNT - 1;
     while (chargedNanos < FROM_NANOS[level] && level > 0) {
@@ -41,7 +41,7 @@ final class Levels {
     return level;
   }
 
-  /// How much more such a job may use, not charged, until it comes to the next level.
+  /// Returns how much more real time a job may use before it moves to the next level.
   static long roomNanos(Priority priority, long chargedNanos) {
     int next = of(chargedNanos) + 1;
     if (next == COUNT) {
@@ -59,12 +59,13 @@ final class Levels {
     return level == 0 ? SMALL_QUANTUM_NANOS : QUANTUM_NANOS;
   }
 
-  /// How far charged time moves its level on. Levels that get their targets move on equally fast.
+  /// Returns how far charged time advances a level's pace. Levels that get their target shares
+  /// advance equally fast.
   static long pace(int level, long chargedNanos) {
     return chargedNanos << level;
   }
 
-  /// What real time counts as.
+  /// Converts real time to charged time.
   static long charge(Priority priority, long nanos) {
     return switch (priority) {
       case LOW -> nanos * PRIORITY_FACTOR;

@@ -10,8 +10,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// One attempt of a task as it passes through the gate. It belongs to the thread that enters, which
-/// must be a platform thread. Only [#abandon] and [#evict] may be called by another.
+/// A task attempt's handle on the time-slicing gate, through which it acquires and yields its slot.
+/// It belongs to the thread that calls `enter`, which must be a platform thread. Other threads may
+/// call only [#abandon] and [#evict].
 ///
 /// ```
 /// enter … yieldIfDue … outside(…) … yieldIfDue … leave
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class Pipeline {
   private static final long MIN_PARK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /// A task samples its resource use this often.
+  /// The longest time that a thread parks, because a task samples its resource usage this often.
   private static final long MAX_PARK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   final JobId job;
@@ -36,7 +37,7 @@ public final class Pipeline {
   /// the pipeline's thread.
   SliceQueue.@Nullable Entry entry;
 
-  /// The gate writes this field.
+  /// Written by the gate.
   volatile int slot;
 
   private final SliceGate gate;
@@ -63,9 +64,10 @@ public final class Pipeline {
     waitedNanos += gate.enter(this);
   }
 
-  /// Gives the slot up when another pipeline should have it, and waits until this one has one
-  /// again, or was abandoned. To be called at least every 100 ms; costs a nanosecond while no other
-  /// pipeline waits, and some 30 otherwise. Does nothing in other threads than the pipeline's.
+  /// Yields the slot if another pipeline should have it, and waits until this pipeline gets a slot
+  /// again or is abandoned. Call this at least every 100 ms. It costs about a nanosecond if no
+  /// other pipeline is waiting, and about 30 otherwise. It does nothing on threads other than the
+  /// pipeline's own.
   public void yieldIfDue() {
     if (!gate.contended() || !Thread.currentThread().equals(owner)) {
       return;
@@ -109,8 +111,8 @@ public final class Pipeline {
     }
   }
 
-  /// Does what waits long for something else than the processor, while another pipeline has the
-  /// slot, if one wants it. A pipeline with external work keeps its slot.
+  /// Runs an action that blocks for a long time without using the CPU, and meanwhile yields the
+  /// slot if another pipeline wants it. A pipeline with external work keeps its slot.
   public void outside(Runnable action) {
     if (!gate.contended()
         || !Thread.currentThread().equals(owner)
@@ -126,7 +128,7 @@ public final class Pipeline {
     }
   }
 
-  /// Gives the slot back for good. Does nothing when the pipeline has none.
+  /// Releases the slot permanently. Does nothing if the pipeline has none.
   public void leave() {
     if (owner != null) {
       gate.leave(this, takeCpuNanos());
@@ -134,24 +136,25 @@ public final class Pipeline {
     }
   }
 
-  /// The pipeline waits for slots no longer: its thread goes on without one, and leaves.
+  /// Stops the pipeline from waiting for slots. Its thread continues without one, and then leaves.
   public void abandon() {
     gate.abandon(this);
   }
 
-  /// Takes the slot from a thread that does not return. All its time in the slot is charged.
+  /// Takes the slot away from a thread that doesn't return. All its time in the slot is charged.
   public void evict() {
     gate.leave(this, OptionalLong.empty());
   }
 
-  /// Notes that external work runs for this pipeline. It can have one at a time.
+  /// Attaches external work, such as a child process, to this pipeline. Only one can be attached at
+  /// a time.
   public void accompany(ExternalWork other) {
     Check.that(externalWork == null, "a second companion");
     companionCpuNanos = other.cpuNanos();
     externalWork = other;
   }
 
-  /// Nothing works for it any more.
+  /// Detaches the external work, keeping the CPU time that it used.
   public void dismissCompanion() {
     dismissedCpuNanos += takeCompanionNanos();
     externalWork = null;
@@ -179,13 +182,14 @@ public final class Pipeline {
     return waitedNanos;
   }
 
-  /// The slot that it has or had last, from 1; 0 before its first one. Any thread may ask.
+  /// The pipeline's current or most recent slot, numbered from 1, or 0 before it has had one. Any
+  /// thread may call this.
   public int slot() {
     return slot;
   }
 
-  /// Processor time since this was last asked, of the thread and its external work; absent when
-  /// unknown.
+  /// Returns the CPU time used by the thread and its external work since the previous call, or
+  /// empty if that is unknown.
   private OptionalLong takeCpuNanos() {
     OptionalLong before = threadCpuNanos;
     threadCpuNanos = gate.cpu().ofThisThread();

@@ -13,11 +13,12 @@ import java.util.OptionalLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Lets one pipeline work for each slot, while the others wait. It adds the lock and the waiting to
-/// [SliceQueue]. It has no thread of its own. Thread-safe.
+/// Shares a worker's slots among tasks by time slicing: one pipeline runs in each slot while the
+/// others wait. It adds locking and waiting to [SliceQueue], and has no thread of its own.
+/// Thread-safe.
 ///
-/// A waiting pipeline can also take the slot of a pipeline that should have given way but did not
-/// check.
+/// A waiting pipeline can also take the slot of a pipeline that should have yielded but didn't
+/// check in time.
 public final class SliceGate {
   private static final long MIN_WAIT_NANOS = 1_000_000;
 
@@ -31,22 +32,22 @@ public final class SliceGate {
   @GuardedBy("lock")
   private final Map<SliceQueue.Entry, Pipeline> pipelines = new HashMap<>();
 
-  /// This flag is written under the lock.
+  /// Written only under the lock.
   private volatile boolean contended;
 
-  /// @param slots pipelines that may work at once
+  /// @param slots how many pipelines may run at once
   public SliceGate(int slots, Clock clock, CpuTime cpu) {
     this.clock = clock;
     this.cpu = cpu;
     this.queue = new SliceQueue(slots, clock.nanoTime());
   }
 
-  /// A pipeline that may enter.
+  /// Creates a pipeline for one attempt of the given job.
   public Pipeline pipeline(JobId job, Priority priority) {
     return new Pipeline(this, job, priority, lock.newCondition());
   }
 
-  /// How many wait for a slot now.
+  /// The number of pipelines waiting for a slot.
   public int waiting() {
     lock.lock();
     try {
@@ -56,7 +57,7 @@ public final class SliceGate {
     }
   }
 
-  /// How many have a slot now.
+  /// The number of pipelines holding a slot.
   public int running() {
     lock.lock();
     try {
@@ -78,9 +79,9 @@ public final class SliceGate {
     return contended;
   }
 
-  /// Waits until the pipeline has a slot or was abandoned.
+  /// Waits until the pipeline has a slot or is abandoned.
   ///
-  /// @return for how long it waited, nanoseconds
+  /// @return the time waited, in nanoseconds
   long enter(Pipeline pipeline) {
     lock.lock();
     try {
@@ -98,7 +99,8 @@ public final class SliceGate {
   /// Whether the pipeline has to call [#giveWay]. If not, and its quantum is over, another quantum
   /// begins.
   ///
-  /// @param cpuNanos what it used since it last said so; when absent the time in its slot counts
+  /// @param cpuNanos the CPU time used since the pipeline's last report. If empty, its time in the
+  ///   slot counts instead
   boolean asksToGiveWay(Pipeline pipeline, OptionalLong cpuNanos) {
     lock.lock();
     try {
@@ -119,9 +121,9 @@ public final class SliceGate {
     }
   }
 
-  /// Gives the slot back and waits for another one.
+  /// Releases the slot and waits for another one.
   ///
-  /// @return for how long it waited, nanoseconds
+  /// @return the time waited, in nanoseconds
   long giveWay(Pipeline pipeline) {
     lock.lock();
     try {
@@ -137,10 +139,10 @@ public final class SliceGate {
     }
   }
 
-  /// Gives the slot back until [#comeBack].
+  /// Releases the slot until [#comeBack] is called.
   ///
   /// @param cpuNanos see [#asksToGiveWay]
-  /// @return false when the pipeline is not at work
+  /// @return false if the pipeline isn't running
   boolean goOutside(Pipeline pipeline, OptionalLong cpuNanos) {
     lock.lock();
     try {
@@ -158,9 +160,9 @@ public final class SliceGate {
     }
   }
 
-  /// The pipeline is outside no longer: waits for a slot.
+  /// Waits for a slot again after `goOutside`.
   ///
-  /// @return for how long it waited, nanoseconds
+  /// @return the time waited, in nanoseconds
   long comeBack(Pipeline pipeline) {
     lock.lock();
     try {
@@ -222,14 +224,14 @@ public final class SliceGate {
     changed(now);
   }
 
-  /// Waits until the pipeline has a slot; when it was abandoned before, it is out.
+  /// Waits until the pipeline has a slot. If it is abandoned first, it is removed from the queue.
   @GuardedBy("lock")
   private long awaitSlot(Pipeline pipeline, SliceQueue.Entry entry, long since) {
     changed(since);
     long now = since;
     while (entry.state() == SliceQueue.State.WAITING && !pipeline.abandoned) {
       long nanos = Math.max(queue.nextRevokeNanos(now) - now, MIN_WAIT_NANOS);
-      // Tasks end by being cancelled.
+      // Interrupts are ignored, because tasks are stopped by cancellation.
       Waits.uninterrupted(() -> pipeline.changed.awaitNanos(nanos));
       now = clock.nanoTime();
       if (queue.revokeLate(now)) {
@@ -256,7 +258,7 @@ public final class SliceGate {
     }
   }
 
-  /// Checks all that must hold.
+  /// Checks the invariants.
   void verify() {
     lock.lock();
     try {

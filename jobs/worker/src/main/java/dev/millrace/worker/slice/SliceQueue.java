@@ -11,9 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// Decides which pipelines have a slot: a multilevel feedback queue. A pipeline is one attempt of a
-/// task, and belongs to a job; small and urgent jobs overtake large ones, and none starves. See
-/// decision 15.
+/// A multilevel feedback queue that decides which pipelines hold a slot. A pipeline is one attempt
+/// of a job's task. Small and urgent jobs overtake large ones, but no job starves. See decision 15.
 ///
 /// ```
 ///   add ──► WAITING ────── grant ─────► RUNNING ── revokeLate ──► LATE
@@ -26,33 +25,35 @@ import java.util.concurrent.TimeUnit;
 ///   each of them ── remove ──► GONE
 /// ```
 ///
-/// WAITING wants a slot, RUNNING has one, OUTSIDE waits for something else, such as a disk. LATE
-/// runs without a slot: it had to give its slot up and did not notice for 5 ms, so the slot went to
-/// another. So a pipeline that hangs, or waits for memory that one without a slot has, holds up no
-/// other. At most `slots` are RUNNING, and after [#grant] none is free while one is WAITING.
+/// A WAITING pipeline wants a slot, a RUNNING one has a slot, and an OUTSIDE one is blocked on
+/// something else, such as a disk. A LATE pipeline runs without a slot: it failed to notice for 5
+/// ms that it had to yield, so its slot went to another. A pipeline that hangs, or that waits for
+/// memory held by a pipeline without a slot, therefore blocks no other. At most `slots` pipelines
+/// are RUNNING, and after [#grant] no slot is free while a pipeline is WAITING.
 ///
-/// **Who is next.** A job's level follows from the processor time that its pipelines have used here
-/// ([Levels]); [JobAccounts] says which level and which job is next. Of a job it is the oldest
-/// pipeline, so that the parts of an answer come in order.
+/// **Order.** A job's level depends on the CPU time that its pipelines have used on this worker
+/// ([Levels]), and [JobAccounts] chooses the next level and job. Within a job the oldest pipeline
+/// goes first, so that the parts of a result arrive in order.
 ///
-/// **When a running one gives way.** At the end of its quantum, when another is before it. Within
-/// its quantum only to one before it that can't wait: of a small job (level 0) that has used less
-/// than the running one's by a small quantum or more; or one that comes back from outside, which
-/// will soon be gone again. So no slot is kept empty for young, small jobs: the slots that are busy
-/// with larger work are theirs at the next check, which works with a single slot too.
+/// **Preemption.** A running pipeline yields at the end of its quantum if a waiting one ranks ahead
+/// of it. Within its quantum, it yields only to a higher-ranked pipeline that can't wait. That is
+/// one whose job is small (level 0) and has used at least a small quantum less than the running
+/// job, or one that is returning from OUTSIDE and will soon leave again. No slot therefore has to
+/// be kept empty for small jobs: they take over the slots of larger jobs at the next check, even if
+/// there is only one slot.
 ///
-/// **What is charged.** Shares are of slots: the time that one was held, or processor time when
-/// that is more (a process with many threads), of which one report charges at most 30 s.
+/// **Charging.** A job is charged for the time that it held a slot, or for its CPU time if that is
+/// greater, as with a multithreaded process. One report charges at most 30 s of such CPU time.
 ///
-/// Not thread-safe. Times are nanoseconds of one monotonic clock and never go back. The costs grow
-/// with the pipelines that are here, of which there are a few for each slot.
+/// Not thread-safe. Times are nanoseconds of one monotonic clock, and never go backwards. The cost
+/// of an operation grows with the number of pipelines, of which there are only a few per slot.
 final class SliceQueue {
-  /// How long a pipeline may overlook that it has to give way. After that another one gets its
-  /// slot, and the kernel shares the processors among one more until it looks: better than a small
-  /// job that waits for a large one.
+  /// How long a pipeline may fail to notice that it has to yield. After that its slot goes to
+  /// another pipeline, and the cores are oversubscribed by one until it checks. That is better than
+  /// making a small job wait for a large one.
   static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /// How soon to look again whether one that can't wait has become the next.
+  /// How soon to recheck whether a pipeline that can't wait has moved ahead in the order.
   static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   enum State {
@@ -63,17 +64,17 @@ final class SliceQueue {
     GONE
   }
 
-  /// One pipeline.
+  /// The queue's state for one pipeline.
   static final class Entry {
     private final JobAccount account;
     private final long arrival;
     private State state = State.WAITING;
     private int slot;
     private boolean cameBack;
-    private boolean asked; // to give way, at lookNanos
+    private boolean asked; // whether it must yield at lookNanos
     private long sliceNanos; // when its quantum began
     private long heldFromNanos;
-    private long heldNanos; // before that, not reported
+    private long heldNanos; // unreported time before heldFromNanos
     private volatile long lookNanos;
 
     private Entry(JobAccount account, long arrival) {
@@ -85,7 +86,7 @@ final class SliceQueue {
       return state;
     }
 
-    /// The slot that it has or had last, from 1.
+    /// The pipeline's current or most recent slot, numbered from 1.
     int slot() {
       return slot;
     }
@@ -95,7 +96,7 @@ final class SliceQueue {
       return account.level;
     }
 
-    /// When the pipeline has to ask whether it gives way. Any thread may read it.
+    /// The time at which the pipeline must next check whether to yield. Any thread may read it.
     long lookNanos() {
       return lookNanos;
     }
@@ -134,7 +135,7 @@ final class SliceQueue {
     accounts.settle(now, waiting > 0);
   }
 
-  /// A new pipeline, which wants a slot.
+  /// Adds a new pipeline in the WAITING state.
   Entry add(JobId job, Priority priority, long now) {
     settle(now);
     JobAccount account = accounts.open(job, priority);
@@ -145,7 +146,7 @@ final class SliceQueue {
     return entry;
   }
 
-  /// Gives free slots to those that are next.
+  /// Gives the free slots to the highest-ranked waiting pipelines, and returns them.
   List<Entry> grant(long now) {
     settle(now);
     List<Entry> granted = new ArrayList<>();
@@ -164,9 +165,9 @@ final class SliceQueue {
     return granted;
   }
 
-  /// What a pipeline has used since its last report; levels follow.
+  /// Records a pipeline's usage since its last report, and updates its job's level.
   ///
-  /// @param cpuNanos processor time, of its thread and of processes that work for it
+  /// @param cpuNanos the CPU time of the pipeline's thread and its external processes
   void report(Entry entry, long cpuNanos, long now) {
     settle(now);
     long held = entry.heldNanos(now);
@@ -213,14 +214,14 @@ final class SliceQueue {
     }
   }
 
-  /// Gives the slot back and wants another one.
+  /// Releases a pipeline's slot, and queues it for another.
   void requeue(Entry entry, long now) {
     requireAtWork(entry);
     settle(now);
     move(entry, State.WAITING, now);
   }
 
-  /// Gives the slot back and wants none for now.
+  /// Releases a pipeline's slot without queueing it.
   void goOutside(Entry entry, long now) {
     requireAtWork(entry);
     settle(now);
@@ -232,7 +233,7 @@ final class SliceQueue {
         entry.state == State.RUNNING || entry.state == State.LATE, "not at work: %s", entry.state);
   }
 
-  /// Wants a slot again.
+  /// Queues an OUTSIDE pipeline for a slot again.
   void comeBack(Entry entry, long now) {
     Check.that(entry.state == State.OUTSIDE, "back from %s", entry.state);
     settle(now);
@@ -240,7 +241,7 @@ final class SliceQueue {
     move(entry, State.WAITING, now);
   }
 
-  /// Ends a pipeline. What its job has used is remembered.
+  /// Removes a pipeline. Its job's usage is remembered.
   void remove(Entry entry, long now) {
     Check.that(entry.state != State.GONE, "ended twice");
     settle(now);
@@ -251,10 +252,11 @@ final class SliceQueue {
     accounts.close(entry.account);
   }
 
-  /// Takes the slots of those that should have given way long ago, as many as are claimed. A
-  /// further one would go to a pipeline whose turn it is not, for a whole quantum.
+  /// Revokes the slots of pipelines that are overdue to yield, but only as many as waiting
+  /// pipelines are entitled to. Any further slot would go to a pipeline out of turn, for a whole
+  /// quantum.
   ///
-  /// @return whether there was one: then [#grant] has something to give
+  /// @return whether any slot was revoked, in which case [#grant] has one to give
   boolean revokeLate(long now) {
     settle(now);
     int revoked = 0;
@@ -269,7 +271,8 @@ final class SliceQueue {
     return revoked > 0;
   }
 
-  /// Says when each pipeline has to look next; to be called after anything else was.
+  /// Sets the time at which each running pipeline must next check whether to yield. Call this after
+  /// every other change.
   void plan(long now) {
     settle(now);
     for (Entry entry : entries) {
@@ -292,7 +295,8 @@ final class SliceQueue {
     return now + Math.max(0, pressed ? Math.min(left, RECHECK_NANOS) : left);
   }
 
-  /// When [#revokeLate] may have something to do, unless something happens before.
+  /// Returns the earliest time at which [#revokeLate] may have work to do, if nothing changes
+  /// before then.
   long nextRevokeNanos(long now) {
     long soonest = Levels.QUANTUM_NANOS;
     for (Entry entry : entries) {
@@ -303,7 +307,7 @@ final class SliceQueue {
     return now + Math.max(soonest, 0);
   }
 
-  /// Whether pipelines at work have to look at the time at all.
+  /// Whether running pipelines need to check the time at all.
   boolean contended() {
     return waiting + late > 0;
   }
@@ -350,7 +354,7 @@ final class SliceQueue {
     }
   }
 
-  /// Checks all that must hold between two calls.
+  /// Checks the invariants that hold between calls.
   void verify() {
     Check.that(running <= slots, "%d of %d slots", running, slots);
     Check.that(count(State.WAITING) == waiting, "%d waiting", waiting);

@@ -5,12 +5,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.OptionalLong;
 
-/// What Linux says of the calling thread in its `schedstat`: "the processor time in nanoseconds,
-/// the time that it waited for one, how often it ran" (kernel documentation,
-/// scheduler/sched-stats). A kernel without these statistics has no such file, or zeros in it.
+/// Reads the calling thread's CPU time from Linux's `schedstat` file. Its fields are the CPU time
+/// in nanoseconds, the time spent waiting for a CPU, and the number of times that the thread ran
+/// (kernel documentation, scheduler/sched-stats). On a kernel without these statistics, the file is
+/// missing or contains zeros.
 ///
-/// Java's own account of threads (`ThreadMXBean`) says the same on more systems, but loading it
-/// takes as long as a small command's whole job.
+/// Java's `ThreadMXBean` gives the same figure on more systems, but loading it takes as long as a
+/// small command's whole job.
 final class SystemCpuTime implements CpuTime {
   private static final String STATISTICS = "/proc/thread-self/schedstat";
   private static final int FIRST_FIELD_BYTES = 20; // a 64-bit number and a space

@@ -1,6 +1,11 @@
-/// Time slices: shares a worker's slots among more pipelines than there are slots.
-/// [dev.millrace.worker.slice.SliceQueue] decides, without threads or clock;
-/// [dev.millrace.worker.slice.SliceGate] adds the lock and the waiting.
+/// Shares a worker's slots among tasks by time slicing, so that small and urgent jobs can overtake
+/// large ones.
+///
+/// Start with [dev.millrace.worker.slice.SliceQueue], which makes the decisions and has no threads
+/// or clock. [dev.millrace.worker.slice.SliceGate] adds the lock and the waiting. Each task attempt
+/// has a `Pipeline`: it calls `enter` to get a slot, `yieldIfDue` regularly while it computes, and
+/// `leave` when it is done. `JobAccounts` charges the time to the attempt's job, which determines
+/// its level in `Levels`.
 @NullMarked
 package dev.millrace.worker.slice;
 

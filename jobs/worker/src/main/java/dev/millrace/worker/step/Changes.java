@@ -37,8 +37,8 @@ final class Changes {
   private final Set<ObjectKey> stored = new HashSet<>();
   private final Set<String> mountPoints;
 
-  /// @param mountPoints the paths of all binds and temporary folders. Each hides what the bind
-  ///   around it has at that path
+  /// @param mountPoints the paths of all binds and temporary folders. Each hides whatever the
+  ///   enclosing bind has at that path
   Changes(Set<String> mountPoints) {
     this.mountPoints = mountPoints;
   }
@@ -51,7 +51,8 @@ final class Changes {
     return copied;
   }
 
-  /// If two binds show the same key, and it was changed in one and removed in the other, it stays.
+  /// Returns the removed keys. A key that is visible through two binds is kept if it was changed in
+  /// one and removed in the other.
   List<ObjectKey> removed() {
     return removed.stream().filter(key -> !stored.contains(key)).toList();
   }
@@ -106,7 +107,7 @@ final class Changes {
     }
   }
 
-  /// @param bound whether this is the bound folder itself, which needn't have existed
+  /// @param bound whether this is the bound folder itself, which may not have existed before
   private void compareFolder(
       String path,
       String prefix,

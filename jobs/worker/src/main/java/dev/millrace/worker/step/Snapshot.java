@@ -44,7 +44,7 @@ final class Snapshot implements AutoCloseable {
   /// A folder is listed as a whole, and may take about a quarter of the heap.
   private static final long MAX_FOLDER_ENTRIES = Runtime.getRuntime().maxMemory() / 2048;
 
-  /// This timeout is longer than the store's own attempts, so that the store gives the reason.
+  /// Longer than the store's own retries take, so that the store's more specific error is reported.
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
   private final Function<ListRequest, ListPage> lister;
@@ -83,7 +83,7 @@ final class Snapshot implements AutoCloseable {
     return deadline.call(Text.printable(request.prefix()), _ -> lister.apply(request));
   }
 
-  /// Fails the requests that are under way, and all later ones.
+  /// Fails the requests in progress, and all later ones.
   void cancel() {
     deadline.close();
   }
@@ -157,7 +157,8 @@ final class Snapshot implements AutoCloseable {
     return listed.file().modified().orElse(Instant.ofEpochMilli(listed.createdMillis()));
   }
 
-  /// A stored folder. If a name is both a file and a folder, it shows the folder, as a mount does.
+  /// A stored folder. If a name is both a file and a folder, the folder takes precedence, as it
+  /// does in a mount.
   final class Folder implements TreeEntry {
     private final ListRequest request;
 
@@ -204,7 +205,8 @@ final class Snapshot implements AutoCloseable {
       }
     }
 
-    /// The marker, if there is one, is the first key of the listing.
+    /// Returns the folder's marker, if any. It is the first key of the listing, so one page is
+    /// enough.
     private synchronized Optional<Listed> marker() {
       if (next.equals(Optional.of(request))) {
         readPage();

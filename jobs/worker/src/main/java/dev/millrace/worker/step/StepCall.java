@@ -29,9 +29,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The program of a step's single task. The balancer also creates one, only to plan the job.
+/// The call that runs a step's single task. The balancer also creates one, but only to plan the
+/// job.
 ///
-/// @param image the stored image
+/// @param image the stored container image
 public record StepCall(
     Step step,
     Optional<ObjectRef> image,
@@ -39,9 +40,9 @@ public record StepCall(
     Machine machine,
     List<String> notLimited)
     implements Call {
-  /// What a worker runs steps with.
+  /// The worker's components that are needed to run steps.
   ///
-  /// @param scratch absent in a process that runs no steps
+  /// @param scratch empty in a process that runs no steps
   public record Machine(
       Sandbox sandbox, Environments environments, Optional<EncryptedScratch> scratch) {}
 
@@ -159,7 +160,8 @@ public record StepCall(
     return variables;
   }
 
-  /// Both copies get the same bytes, so a client can continue a live stream in the stored file.
+  /// Writes a stream to both its stored file and the live log. Both get the same bytes, so a client
+  /// that follows the log can continue in the stored file.
   private static OutputStream logged(StepWriter.Version stream, Log log) {
     return new BlockOutput() {
       @Override

@@ -116,7 +116,7 @@ final class StepFolders implements AutoCloseable {
     }
   }
 
-  /// Returns the folder of this machine that has the tree's root.
+  /// Exposes the tree through FUSE, or else as a copy, and returns the local path of its root.
   private Path show(Runnable progress) {
     mounted = scratch.show(sandbox.scratchMountPoint(), tree).orElse(null);
     if (mounted != null) {
@@ -141,7 +141,7 @@ final class StepFolders implements AutoCloseable {
     return new Bind(host.resolve(path.substring(1)), path, kind == Entry.Kind.FOLDER, writable);
   }
 
-  /// The innermost bind or temporary folder that has this path.
+  /// Returns the innermost bind or temporary folder that contains this path.
   private Optional<String> mountPointOf(String path) {
     return Stream.concat(MountPoints.foldersAbove(path), Stream.of(path))
         .filter(paths::contains)
@@ -152,7 +152,8 @@ final class StepFolders implements AutoCloseable {
     return mountPointOf(path).map(binds::get).filter(bind -> !bind.writable()).isPresent();
   }
 
-  /// Only files that will probably be published are uploaded early. It is called on any thread.
+  /// Starts an early upload, but only for a file that will probably be published. Any thread may
+  /// call this.
   private Optional<Upload> beginUpload(String path) {
     return mountPointOf(path)
         .map(binds::get)
@@ -161,7 +162,7 @@ final class StepFolders implements AutoCloseable {
         .flatMap(key -> writer.beginEarly(new ObjectKey(key)));
   }
 
-  /// What the command has changed. None of its processes may still run.
+  /// Returns what the command has changed. All of its processes must have ended.
   Changes changes() {
     return explained(() -> {
       var changes = new Changes(paths);
@@ -177,7 +178,7 @@ final class StepFolders implements AutoCloseable {
     });
   }
 
-  /// This can only happen in a copy.
+  /// Returns the error for a removed mount point, which is only possible in a `TreeCopy`.
   private static MillraceException removedMountPoint(Step.Bind bind) {
     return new MillraceException(
         ErrorCode.PROGRAM_FAILED,
@@ -185,7 +186,8 @@ final class StepFolders implements AutoCloseable {
             .formatted(Text.printable(bind.path())));
   }
 
-  /// Runs work that uses the tree, and throws the tree's failure if it has had one.
+  /// Runs work that uses the tree. If the tree has had a disk or store failure, that failure is
+  /// thrown as the real cause.
   <T> T explained(Supplier<T> work) {
     try {
       requireIntact();

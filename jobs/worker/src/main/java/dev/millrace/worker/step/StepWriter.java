@@ -47,7 +47,7 @@ public final class StepWriter implements AutoCloseable {
 
   private static final int LARGE_FILES_AT_ONCE = 4;
 
-  /// Inline content only needs encrypting, which waits for nothing.
+  /// Inline content only needs to be encrypted, which doesn't block, so a few threads are enough.
   private static final int INLINE_THREADS = 2;
 
   /// The space that inline content takes in the report, in addition to its bytes.
@@ -72,7 +72,8 @@ public final class StepWriter implements AutoCloseable {
     this.checkCancelled = checkCancelled;
   }
 
-  /// Begins to upload a file that the command is still writing, unless too many are under way.
+  /// Starts uploading a file that the command is still writing, unless too many uploads are in
+  /// progress.
   Optional<Upload> beginEarly(ObjectKey key) {
     return nextIndex.get() < MAX_EARLY_VERSIONS && earlyUploads.tryAcquire()
         ? Optional.of(new Version(key, false, false, earlyUploads::release))
@@ -120,7 +121,8 @@ public final class StepWriter implements AutoCloseable {
     return version.as(file.key(), file.attributes());
   }
 
-  /// Hands the content of a report over to the task's result.
+  /// Transfers ownership of a report's content to the task's result, so that closing this writer
+  /// doesn't free it.
   public void keep(StepReport report) {
     Set<VersionId> kept = new HashSet<>();
     report.contents().forEach(file -> kept.add(file.version()));

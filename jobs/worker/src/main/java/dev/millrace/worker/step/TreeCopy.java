@@ -45,9 +45,9 @@ final class TreeCopy implements AutoCloseable {
   /// The stored files by their [OnDisk#fingerprint] when they were copied.
   private final Map<Map<String, Object>, StoredFile> originals = new HashMap<>();
 
-  /// @param folder an empty folder, which is removed at the end
+  /// @param folder an empty folder, which is removed on close
   /// @param readOnly whether a path of the tree is in a read-only bind. The sandbox can't protect
-  ///   such a copy if it is inside a writable one, so it loses its write permissions
+  ///   such a copy if it is inside a writable bind, so its write permissions are removed
   TreeCopy(Path folder, Predicate<String> readOnly) {
     this.folder = folder;
     this.readOnly = readOnly;
@@ -58,7 +58,7 @@ final class TreeCopy implements AutoCloseable {
   }
 
   /// @param progress is called before each file
-  /// @throws MillraceException IO_ERROR, and what reading the store fails with
+  /// @throws MillraceException IO_ERROR, and any error from reading the store
   void fill(TreeEntry root, Runnable progress) {
     try {
       copyChildren(root, folder, "", progress);
@@ -108,7 +108,7 @@ final class TreeCopy implements AutoCloseable {
     }
   }
 
-  /// What the command has left. None of its processes may still run.
+  /// Returns the tree as the command left it. All of its processes must have ended.
   TreeEntry root() {
     try {
       return new OnDisk(folder);
@@ -134,7 +134,8 @@ final class TreeCopy implements AutoCloseable {
     private final Path path;
     private final Entry entry;
 
-    /// Every change to a file moves its `ctime`, which a program can't set.
+    /// Identifies the file's state. It includes `ctime`, which every change updates and which a
+    /// program can't set.
     private final Map<String, Object> fingerprint;
 
     private Optional<Map<String, TreeEntry>> children = Optional.empty();

@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 /// file once. So a large file is read directly until the query has scanned it twice and opens it
 /// again.
 final class DirectReads {
-  /// The engine samples the start of a file before it scans it, which is most of a small file.
+  /// Smaller files use the page cache, because the engine samples the start of a file before
+  /// scanning it, and that sample is most of a small file.
   static final long MIN_BYTES = 32 * ByteUnits.MIB;
 
   /// The engine reads compressed files in small steps, which need the kernel's read-ahead.

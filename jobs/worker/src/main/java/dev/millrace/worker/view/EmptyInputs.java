@@ -16,12 +16,12 @@ public final class EmptyInputs {
     files.add(view, folder, inside, placed::close);
   }
 
-  /// What the process sees. The caller closes it.
+  /// The files that the process sees. The caller must close them.
   public RunFiles files() {
     return files;
   }
 
-  /// Shows the inputs. It is called once, before the process has looked for any.
+  /// Makes the inputs visible. Call this once, before the process looks for any of them.
   public void fill(Map<String, StoredFile> inputs) {
     WithPaths.requireFiles(inputs.keySet(), "input");
     view.fill(inputs);

@@ -10,8 +10,8 @@ import dev.millrace.program.StoredFile;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/// One whole input of a piece, as a file for one run. Reads take turns, because a piece is for one
-/// thread at a time.
+/// Presents one whole input of a piece as a file, for one run. Reads are serialized, because only
+/// one thread at a time may use a piece.
 public final class InputFile implements StoredFile {
   private final PieceInput input;
   private final Segment segment;
@@ -59,7 +59,7 @@ public final class InputFile implements StoredFile {
     return count;
   }
 
-  /// Waits for a read that is under way, and refuses later ones.
+  /// Waits for any read in progress, and rejects later ones.
   synchronized void close() {
     closed = true;
   }

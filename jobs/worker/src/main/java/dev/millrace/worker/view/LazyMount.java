@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A FUSE mount of a worker that is made when a command first needs it. Thread-safe.
+/// A worker's FUSE mount, which is created when a command first needs it. Thread-safe.
 final class LazyMount implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LazyMount.class);
 
-  /// How long a mount that was refused is not tried again.
+  /// How long to wait before retrying a failed mount.
   private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
 
   private final FileTree tree;
@@ -57,12 +57,12 @@ final class LazyMount implements AutoCloseable {
     return mounted() || (Clock.system().nanoTime() - nextTryNanos >= 0 && mount().isEmpty());
   }
 
-  /// The number of times that it has mounted.
+  /// The number of successful mounts so far.
   synchronized int generation() {
     return generation;
   }
 
-  /// Tries whether FUSE works, and returns the reason when it does not.
+  /// Tests whether FUSE works, and returns the error if it doesn't.
   synchronized Optional<MillraceException> test() {
     if (mounted()) {
       return Optional.empty();
@@ -94,7 +94,7 @@ final class LazyMount implements AutoCloseable {
     }
   }
 
-  /// The tasks report all other failures.
+  /// Logs only bugs, because the tasks report all other failures.
   private static void log(MillraceException failure) {
     if (failure.code() == ErrorCode.BUG) {
       LOG.error("event=view-failed reason=\"{}\"", failure.getMessage(), failure);

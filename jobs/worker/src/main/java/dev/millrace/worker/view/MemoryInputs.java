@@ -121,7 +121,7 @@ final class MemoryInputs {
   /// Copies the inputs of one run. Returns nothing if they are too large, if there is no memory for
   /// them, or if one can't be read. A damaged input must only fail a command that reads it.
   ///
-  /// @param emptyFolders supplies a folder that [Copy#empty] has left, if there is one
+  /// @param emptyFolders supplies a reusable folder that [Copy#empty] has emptied, if there is one
   /// @throws MillraceException CANCELLED
   Optional<Copy> copy(Map<String, StoredFile> inputs, Supplier<Optional<Path>> emptyFolders) {
     long sizeBytes = inputs.values().stream().mapToLong(StoredFile::sizeBytes).sum();

@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// A [View] as a folder of this machine: in the mount, or else as a copy. Thread-safe.
+/// Exposes a [View] as a local folder: in the FUSE mount if possible, and otherwise as a copy.
+/// Thread-safe.
 final class PlacedView implements AutoCloseable {
   private static final long LOOK_MILLIS = 50;
 
@@ -20,7 +21,7 @@ final class PlacedView implements AutoCloseable {
   private final ReentrantLock copying = new ReentrantLock();
   private volatile boolean copied;
 
-  /// @param copies the folder that gets a copy
+  /// @param copies the parent folder for the copy, if one is needed
   PlacedView(View view, String name, ViewMount mount, Path copies) {
     this.view = view;
     this.name = name;
@@ -37,7 +38,8 @@ final class PlacedView implements AutoCloseable {
     return copied ? Optional.empty() : mount.add(name, view);
   }
 
-  /// The folder. When it must be a copy, the first caller makes it and the others wait.
+  /// Returns the view's folder. If a copy is needed, the first caller creates it and the others
+  /// wait.
   Path folder(TaskContext context) {
     Optional<Path> mounted = mounted();
     if (mounted.isPresent()) {
@@ -55,7 +57,8 @@ final class PlacedView implements AutoCloseable {
     }
   }
 
-  /// A task that waits must go on taking turns, because the one that copies may need its slot.
+  /// Acquires the copying lock. A waiting task must keep yielding its slot, because the copying
+  /// task may need it.
   private void lock(TaskContext context) {
     try {
       while (!copying.tryLock(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -66,9 +69,9 @@ final class PlacedView implements AutoCloseable {
     }
   }
 
-  /// Takes the files of a view without subfolders away, but keeps the folder for [#next].
+  /// Removes the files of a view that has no subfolders, but keeps the folder for [#next].
   ///
-  /// @return false if the folder can't be used again
+  /// @return false if the folder can't be reused
   boolean empty() {
     boolean mounted = mount.hide(name);
     view.close();

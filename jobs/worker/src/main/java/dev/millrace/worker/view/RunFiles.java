@@ -67,13 +67,13 @@ public final class RunFiles implements AutoCloseable {
     return folders;
   }
 
-  /// The variables that name the files.
+  /// The environment variables that hold the files' paths.
   public Map<String, String> environment() {
     return environment;
   }
 
-  /// Throws what a read failed with during the run. The command only got an error number, and may
-  /// have taken it for the end of the file.
+  /// Throws the error of any read that failed during the run. The command only got an error number,
+  /// and may have mistaken it for the end of the file.
   public void requireGoodReads() {
     shown.forEach(one -> one.check().run());
   }

@@ -28,17 +28,18 @@ import org.jspecify.annotations.Nullable;
 /// A folder of stored files that never changes. A file is looked up when it is first needed.
 /// Thread-safe.
 final class View implements FileTree, AutoCloseable {
-  /// An answer may depend only on names and bytes, so all files have one time and one mode.
+  /// All files have the same time and mode, because a job's result may depend only on names and
+  /// contents.
   static final Instant MODIFIED = Instant.parse("2000-01-01T00:00:00Z");
 
   static final Entry FOLDER = new Entry(Entry.Kind.FOLDER, 0, MODIFIED, 0555, 1);
   private static final int FILE_MODE = 0444;
 
-  /// This timeout is longer than the store's own attempts, so that the store gives the reason.
+  /// Longer than the store's own retries take, so that the store's more specific error is reported.
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
-  /// The record of a small file contains its bytes, so the records of a large folder can't all
-  /// stay.
+  /// The limit on cached file records. A small file's record contains its bytes, so those of a
+  /// large folder can't all stay in memory.
   private static final int MAX_FOUND = 2000;
 
   private final BlockCache cache;
@@ -66,19 +67,20 @@ final class View implements FileTree, AutoCloseable {
     return paths;
   }
 
-  /// Gives an empty view the inputs of a [Subprocess], before that has looked into it.
+  /// Gives an empty view the inputs of a [Subprocess]. Call this before the process looks into the
+  /// view.
   void fill(Map<String, StoredFile> files) {
     forRanges = true;
     given.putAll(files);
     paths = new TreeSet<>(files.keySet());
   }
 
-  /// Looks further files up in another way.
+  /// Replaces the function that looks up files from now on.
   void findBy(Function<String, StoredFile> other) {
     finder = other;
   }
 
-  /// The latest failure of the store that a program got as an error number.
+  /// The latest store failure that was reported to a program as an error number.
   Optional<MillraceException> failure() {
     return Optional.ofNullable(failure);
   }

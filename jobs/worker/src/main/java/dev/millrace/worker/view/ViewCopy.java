@@ -15,14 +15,14 @@ import java.util.stream.Stream;
 
 /// Copies a [View] to a disk, where FUSE is not available.
 final class ViewCopy {
-  /// The task is checked after each step.
+  /// How much is copied between calls of the task's `check`.
   private static final long STEP_BYTES = 8 << 20;
 
   private ViewCopy() {}
 
-  /// Leaves nothing when it fails.
+  /// Copies a view into `folder`, which is removed if the copy fails.
   ///
-  /// @throws MillraceException IO_ERROR, CANCELLED, and what reading fails with
+  /// @throws MillraceException IO_ERROR, CANCELLED, and any error from reading the store
   static void make(View view, Path folder, TaskContext context) {
     boolean whole = false;
     try {

@@ -25,10 +25,11 @@ final class ViewMount implements FileTree, AutoCloseable {
     this.mount = new LazyMount(this, point, use, Owner::ofThisProcess, outcomes);
   }
 
-  /// Shows a view until it is hidden. Mounts at the first call.
+  /// Exposes a view until it is hidden. The first call creates the mount.
   ///
-  /// @param name if the kernel caches this mount, a name that no other view has had
-  /// @return its folder; absent when FUSE does not work
+  /// @param name the folder's name. If the kernel caches this mount, no other view may have had
+  ///   this name
+  /// @return the view's folder, or empty if FUSE doesn't work
   Optional<Path> add(String name, View view) {
     if (!mount.ensure()) {
       return Optional.empty();
@@ -42,7 +43,7 @@ final class ViewMount implements FileTree, AutoCloseable {
     return mount.test();
   }
 
-  /// Returns whether the view was shown.
+  /// Removes a view from the mount, and returns whether it was there.
   boolean hide(String name) {
     return views.remove(name) != null;
   }

@@ -36,12 +36,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Shows stored files to the commands of a worker. It changes nothing on the machine before its
-/// first use. Thread-safe. See decision 53.
+/// Exposes stored files to a worker's commands as local paths. Nothing on the machine is changed
+/// before first use. Thread-safe. See decision 53.
 ///
-/// An input has a view for its one run. Small inputs of a job take turns in the same folders, so
-/// that their runs can reuse sandboxes (decision 208), and the smallest are [MemoryInputs]. The
-/// files of `--with` have one view for their job, so that all runs share the kernel's cache, or the
+/// Each input has a view for its one run. A job's small inputs reuse the same folders, so that
+/// their runs can reuse sandboxes (decision 208), and the smallest are copied by [MemoryInputs].
+/// The `--with` files have one view per job, so that all runs share the kernel's cache, or the
 /// copy.
 public final class Views implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Views.class);
@@ -58,10 +58,11 @@ public final class Views implements AutoCloseable {
   /// Above this size, an input gains more from the kernel's cache than from a reused sandbox.
   private static final long SMALL_INPUT_BYTES = 8 * ByteUnits.MIB;
 
-  /// Views of jobs without a run. The bound is for jobs whose end a failed balancer never told.
+  /// How many jobs without a running command keep their views. The limit evicts jobs whose end was
+  /// never announced because the balancer failed.
   private static final int MAX_IDLE = 8;
 
-  /// What exists after the first use.
+  /// The mounts and caches, which are created on first use.
   private record Place(
       Path folder, ViewMount mount, ViewMount uncached, BlockCache cache, MemoryInputs memory) {
     PlacedView add(View view, ViewMount target) {
@@ -69,7 +70,8 @@ public final class Views implements AutoCloseable {
     }
   }
 
-  /// No one can guess it, so a folder that an administrator shares does not reveal it.
+  /// Returns an unguessable folder name, so that views stay hidden even if an administrator shares
+  /// their parent folder.
   static String randomName() {
     byte[] name = new byte[NAME_BYTES];
     RANDOM.nextBytes(name);
@@ -101,7 +103,7 @@ public final class Views implements AutoCloseable {
   @GuardedBy("this")
   private @Nullable Place place;
 
-  /// The least recently used is first.
+  /// The views of each job, least recently used first.
   @GuardedBy("this")
   private final Map<JobId, OfJob> jobs = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -284,7 +286,7 @@ public final class Views implements AutoCloseable {
     }
   }
 
-  /// Shows an input beside its companions, also when it comes on standard input.
+  /// Exposes an input next to its companions, even if the input is also sent on standard input.
   private void addGroup(RunFiles files, boolean unsandboxed, TaskContext context) {
     Map<String, StoredFile> byName = new LinkedHashMap<>();
     List<Map.Entry<String, StoredFile>> group = context.inputGroup();
@@ -349,7 +351,7 @@ public final class Views implements AutoCloseable {
     return made;
   }
 
-  /// Drops the view of a job, when its last run has ended.
+  /// Drops a job's views as soon as its last run has ended.
   public void endJob(JobId id) {
     synchronized (this) {
       Optional.ofNullable(jobs.get(id)).ifPresent(job -> job.ended = true);
@@ -383,7 +385,7 @@ public final class Views implements AutoCloseable {
     dropUnused();
   }
 
-  /// Removes copies without the lock, because that can take long.
+  /// Drops unneeded views. Copies are deleted outside the lock, because that can be slow.
   private void dropUnused() {
     List<OfJob> dropped = new ArrayList<>();
     synchronized (this) {
@@ -398,7 +400,7 @@ public final class Views implements AutoCloseable {
     dropped.forEach(OfJob::close);
   }
 
-  /// Mounts once, for `doctor`.
+  /// Tests whether a FUSE mount works, for `doctor`.
   public Property test() {
     return place()
         .mount()
@@ -438,7 +440,7 @@ public final class Views implements AutoCloseable {
     }
   }
 
-  /// No run may be under way.
+  /// Removes all views and mounts. No run may be in progress.
   @Override
   public synchronized void close() {
     jobs.values().forEach(OfJob::close);

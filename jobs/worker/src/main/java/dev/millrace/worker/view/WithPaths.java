@@ -17,7 +17,8 @@ public record WithPaths(Map<String, ObjectRef> files) {
     files = Map.copyOf(files);
   }
 
-  /// Refuses keys that can't be files. Leaving them out could change an answer without a word.
+  /// Collects the files, rejecting keys that can't be file paths. Omitting them could silently
+  /// change a job's result.
   ///
   /// @throws MillraceException INVALID_ARGUMENT
   public static WithPaths of(List<WithFiles> with) {
