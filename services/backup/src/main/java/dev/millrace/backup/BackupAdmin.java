@@ -64,7 +64,8 @@ public final class BackupAdmin {
   private static final Duration POLL = Duration.ofMillis(20);
   private static final int POLLS = 25;
 
-  /// The store keeps each replaced key, for disks that are away.
+  /// Limits key replacements, because the store keeps every replaced key for disks that are
+  /// disconnected.
   private static final int MAX_EARLIER_KEYS = 100;
 
   private final Records changes;
@@ -78,7 +79,7 @@ public final class BackupAdmin {
   private final DiskRecords disks;
   private final Supplier<List<String>> expiring;
 
-  /// @param keepResults the setting of this node
+  /// @param keepResults this node's `compute.keep-results` setting
   public BackupAdmin(
       Catalog catalog,
       BackupMaster master,
@@ -154,7 +155,8 @@ public final class BackupAdmin {
       changes.requireFormat(FeatureFormat.MOVES);
     }
     AddedTarget added = master.add(new BackupMaster.Addition(request, true));
-    // Not by a command of its own, whose failure would lose the only answer with the recovery key.
+    // Don't audit with a separate command, whose failure would lose the only response that contains
+    // the recovery key.
     audit.record(caller, "add-backup-target", added.target());
     return added;
   }
@@ -176,7 +178,8 @@ public final class BackupAdmin {
         audit.entry(caller, "remove-backup-disk", request.target() + " " + request.disk()));
   }
 
-  /// Only the catalog changes here. Each disk follows with its next task.
+  /// Replaces a target's recovery key. Only the catalog changes here, and each disk is updated by
+  /// its next task.
   private AddedTarget replaceKey(Caller caller, OfTarget request) {
     changes.requireFormat(FeatureFormat.MOVES);
     String address = records.target(request.target()).address();
@@ -233,7 +236,7 @@ public final class BackupAdmin {
   }
 
   private SnapshotFolder folder(Caller caller, OfSnapshotFolder request) {
-    // A master of 0.4.0 would ignore the words, and list the folder.
+    // A 0.4.0 master would ignore the search terms and list the whole folder.
     changes.requireFormat(
         request.find().isPresent() ? FeatureFormat.RELEASE_05 : FeatureFormat.MOVES);
     SnapshotFolder folder = master.folder(request);
@@ -251,8 +254,7 @@ public final class BackupAdmin {
                     "backup: invalid request to restore files: send exactly the action 'get', 'target' and 'files'"));
     var _ = FileSelection.of(files);
     files.cutoff().ifPresent(_ -> changes.requireFormat(FeatureFormat.RELEASE_06));
-    // A node of 0.3.0 can't read the record of this task, and one of 0.4.0 would ignore the
-    // choices.
+    // A 0.3.0 node can't read this task's record, and a 0.4.0 node would ignore the choices.
     changes.requireFormat(
         files.choices().isPresent() ? FeatureFormat.RELEASE_05 : FeatureFormat.MOVES);
     BackupTask task = scheduler.start(request);
@@ -283,10 +285,10 @@ public final class BackupAdmin {
         throw MillraceException.invalid(
             "backup: dryRun and forget apply only to the action 'prune', and can't be combined: send only one, with that action");
       }
-      // A master of 0.3.0 would ignore them, and prune.
+      // A 0.3.0 master would ignore these options and run an ordinary prune.
       changes.requireFormat(FeatureFormat.MOVES);
     }
-    // The snapshot then has the entries of the last second too.
+    // Flush the audit log, so that the snapshot includes the entries from the last second.
     audit.flush();
     BackupTask task = scheduler.start(request);
     if (!request.dryRun().orElse(false)) {

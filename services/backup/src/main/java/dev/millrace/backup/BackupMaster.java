@@ -9,19 +9,21 @@ import dev.millrace.client.operation.SnapshotFileOperations.OfSnapshotFolder;
 import dev.millrace.client.operation.SnapshotFileOperations.SnapshotFolder;
 import java.util.Optional;
 
-/// What needs both a copy of the catalog and a way to the target. Thread-safe.
+/// The backup operations that need both a replica of the catalog and access to the target.
+/// Thread-safe.
 ///
-/// A master that can't see the target fails with NO_SUCH_FILE, and changes nothing.
+/// A master that can't reach the target fails with `NO_SUCH_FILE` and changes nothing.
 public interface BackupMaster {
 
-  /// A request for a target.
+  /// A request to add a target.
   ///
-  /// @param mayCreate false when the request was made at another machine, whose folder it may mean
+  /// @param mayCreate false if the request was made on another machine, because it may refer to a
+  ///   folder on that machine
   record Addition(AddTarget request, boolean mayCreate) {}
 
-  /// A request for a task.
+  /// A request to run a task.
   ///
-  /// @param replaces the attempt that has fallen silent
+  /// @param replaces the attempt to take over, which has stopped renewing its record
   record Assignment(BackupTask task, Optional<String> replaces) {}
 
   AddedTarget add(Addition addition);

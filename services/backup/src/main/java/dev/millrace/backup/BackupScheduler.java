@@ -20,14 +20,16 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
 
-/// Starts tasks: on request, by the schedule, and again when their master has fallen silent. One
-/// thread of the leading master calls [#step].
+/// Starts backup tasks on request and on schedule, and restarts a task whose master has stopped
+/// responding. One thread on the leader calls [#step].
 public final class BackupScheduler {
 
-  /// A task whose record has not changed for this many steps is taken over. No clock is needed.
+  /// A task is taken over when its record hasn't changed for this many steps. Counting steps avoids
+  /// relying on a clock.
   static final int SILENT_STEPS = 3;
 
-  /// A task is given up after this many silent steps, because no master can take it.
+  /// A task is abandoned after this many steps without a change, because no master was able to take
+  /// it over.
   private static final int LAST_STEP = 12;
 
   /// The time between two attempts to reach a target.
@@ -51,8 +53,8 @@ public final class BackupScheduler {
     this.clock = clock;
   }
 
-  /// Starts a task. A backup that can't begin counts as a failure of its target, unless the target
-  /// is only between two of its disks. Thread-safe.
+  /// Starts a task. A backup that can't start is recorded as a failure of its target, unless the
+  /// target has rotating disks and none is connected. Thread-safe.
   BackupTask start(StartBackupTask request) {
     var task = new BackupTask(ids.timeOrdered().toString(), request, 0, 0, Optional.empty());
     try {
@@ -68,7 +70,7 @@ public final class BackupScheduler {
     }
   }
 
-  /// Takes steps until the result is closed.
+  /// Runs the scheduler until the returned registration is closed.
   public Registration keepRunning(Duties duties) {
     return duties.start(Duty.BACKUPS, this::step);
   }
@@ -104,7 +106,8 @@ public final class BackupScheduler {
     }
   }
 
-  /// A time in the future counts as long ago, so that a clock that was wrong stops no backups.
+  /// Starts the next due backup. A time in the future is treated like one in the past, so that a
+  /// clock that was once wrong can't stop backups.
   private void startDue(Duration period) {
     long now = clock.currentMillis();
     records.targets().stream()

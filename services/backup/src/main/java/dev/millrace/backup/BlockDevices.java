@@ -134,7 +134,8 @@ record BlockDevices(Path root) {
     return String.valueOf((Files.exists(file) ? file.toRealPath() : file).getFileName());
   }
 
-  /// The mount with the longest matching path. Of several at one path, the last hides the others.
+  /// Returns the mount with the longest matching path. If several are mounted at one path, the last
+  /// hides the others.
   private Mount mountOf(Path path) throws IOException {
     Path existing = path;
     while (!Files.exists(existing)) {

@@ -27,9 +27,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 
-/// Asks the masters of a cluster in turn, until one can reach the target. This node comes first. So
-/// a disk works at any master, and a share or a bucket also works while a master is down. See
-/// decision 88.
+/// Forwards backup operations to each master in turn, starting with this node, until one can reach
+/// the target. A disk can therefore be attached to any master, and a network share or bucket still
+/// works while a master is down. See decision 88.
 public final class ClusterBackupMasters implements BackupMaster {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(50);

@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Copies the files of a restored cluster from the target, and notes each volume that is done.
+/// Copies the data of a restored cluster from the backup target, and records its progress after
+/// each volume.
 final class ClusterFill {
 
   private final SnapshotWriter.Source store;
@@ -56,7 +57,8 @@ final class ClusterFill {
     }
   }
 
-  /// A volume that is done is not filled again. So what could not be read gets a second attempt.
+  /// Records that a volume is done. A finished volume is never filled again, so one with unreadable
+  /// data first gets a second attempt.
   private void finish(long volume, long missing) {
     Optional<String> unreadable = repository.firstUnreadable();
     if (missing > missingBefore

@@ -15,15 +15,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Finds, at a take-over, the snapshots that are not known to be of this store's own past. The
-/// saved store may have gone on after the snapshot from which this one was restored.
+/// When a store takes over a target, finds the snapshots that aren't known to come from its own
+/// history. The original store may have kept running after the snapshot from which this store was
+/// restored.
 record HeldSnapshots(SnapshotWriter.Source store, TargetSecrets target) {
 
   private static final int MAX_NAMED = 10;
 
   /// Returns the ids of the held snapshots, oldest first.
   ///
-  /// @param marker the one that the target had before the take-over
+  /// @param marker the target's marker from before the takeover
   List<String> find(Repository repository, Optional<Marker> marker) {
     String address = repository.target().address();
     String name = marker.map(Marker::diskName).orElse(Marker.FIRST_DISK);
@@ -47,7 +48,7 @@ record HeldSnapshots(SnapshotWriter.Source store, TargetSecrets target) {
     }
     boolean owned =
         known.stream().anyMatch(it -> marker.map(Marker::owner).equals(Optional.of(it.owner())));
-    // A restore has noted the moment of its snapshot in the target that it has disowned.
+    // A restore records its snapshot's time in the record of the target that it disowned.
     long ownMillis =
         Stream.concat(
                 disks.stream().map(StoredDisk::lastGoodMillis),
@@ -68,13 +69,14 @@ record HeldSnapshots(SnapshotWriter.Source store, TargetSecrets target) {
         .toList();
   }
 
-  /// A restore adds a master key, so no other store has the same ones.
+  /// Returns whether a snapshot belongs to this store's history. A restore adds a master key, so no
+  /// other store has the same set of keys.
   private boolean isOwn(Snapshot snapshot, long ownMillis) {
     return snapshot.createdMillis() <= ownMillis
         || snapshot.keys().exportInUse().equals(store.keys().exportInUse());
   }
 
-  /// What an administrator has to know of them; absent when there are none.
+  /// Returns a notice about the held snapshots for the administrator, or empty if there are none.
   static Optional<String> describe(List<String> ids) {
     return ids.isEmpty()
         ? Optional.empty()

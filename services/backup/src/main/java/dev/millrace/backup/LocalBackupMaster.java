@@ -39,15 +39,15 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The backups at one master, or at a machine without a cluster. It has a thread only while a task
-/// runs.
+/// Runs backup operations on this master, or on a standalone machine. It uses a thread only while a
+/// task is running.
 public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
 
-  /// What the master works with. It closes none of them.
+  /// The dependencies of the master, which doesn't close any of them.
   ///
-  /// @param volumeFolders gives the folders in which this machine stores volumes
-  /// @param format gives the feature format in force
-  /// @param filling absent unless this master leads a cluster
+  /// @param volumeFolders supplies the folders in which this machine stores volumes
+  /// @param format supplies the active feature format
+  /// @param filling supplies empty unless this master is the leader of a cluster
   public record Parts(
       NodeId node,
       Path home,
@@ -63,7 +63,7 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
           target, Stream.concat(Stream.of(home), volumeFolders.get().stream()).toList());
     }
 
-    /// Adds that to the record of a disk, once all nodes can read it.
+    /// Adds the result of `onStoreDisk` to a disk's record, once all nodes can read that field.
     StoredDisk withPlacement(StoredDisk disk) {
       return format.getAsInt() >= FeatureFormat.RELEASE_06
           ? disk.withOnStoreDisk(onStoreDisk(disk.target()))
@@ -95,7 +95,7 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
   @Override
   public AddedTarget add(BackupMaster.Addition addition) {
     if (parts.format().getAsInt() < FeatureFormat.INDEXES) {
-      // An older leader would ignore the hold on garbage.
+      // An older leader would ignore the hold on garbage collection.
       throw new MillraceException(
           ErrorCode.UNSUPPORTED,
           "backup: the upgrade of the cluster is not finished: run 'millrace upgrade finish'");
@@ -131,7 +131,8 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
           new SnapshotFiles(repository, Optional.of(request.snapshot()), parts.home(), () -> {})) {
         return FolderListing.read(files, request, erased);
       } finally {
-        // A task that runs may be moving packs, and finds the damage itself.
+        // Skip this while a task is running: it may be moving packs, and will find any damage
+        // itself.
         if (repository.metDamage() && tasks.running().isEmpty()) {
           new Verification(repository, KnownSnapshots.NONE, TaskProgress.of(() -> {}))
               .afterReading(parts.home())
@@ -224,7 +225,7 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
     return TargetSecrets.of(sealed, parts.store().keys()).open();
   }
 
-  /// Stops the task. Its record stays, so that it goes on at another master or after the next
+  /// Stops the task but keeps its record, so that it continues on another master or after the next
   /// start.
   @Override
   public synchronized void close() {

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// The store's record of the disk or bucket that a task has found at a target.
+/// Access to the store's record of the disk or bucket that a task found at a target.
 final class TargetDisk implements KnownSnapshots {
 
   private final DiskRecords disks;
@@ -75,7 +75,8 @@ final class TargetDisk implements KnownSnapshots {
             lastGood(complete, disk.snapshots().held())));
   }
 
-  /// Lists the snapshots, and notes which have vanished or are back, so that `health` knows it too.
+  /// Lists the snapshots, and records which ones have disappeared or reappeared, so that `health`
+  /// reports the same.
   SnapshotList list(Repository repository) {
     // A task may add and remove snapshots meanwhile.
     List<String> expected = new ArrayList<>(expected());
@@ -96,7 +97,7 @@ final class TargetDisk implements KnownSnapshots {
             .toList());
   }
 
-  /// The moment of the newest complete snapshot that is not another store's.
+  /// Returns the time of the newest complete snapshot that wasn't written by another store.
   static Optional<Long> lastGood(List<SnapshotSummary> oldestFirst, List<String> held) {
     return oldestFirst.reversed().stream()
         .filter(it -> it.missingChunks() == 0 && !held.contains(it.id()))

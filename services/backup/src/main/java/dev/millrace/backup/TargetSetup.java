@@ -36,8 +36,8 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Prepares a new target or a further disk of one, or takes over a target that has backups of this
-/// store.
+/// Sets up a new target, adds another disk to a target, or takes over a target that contains
+/// backups of this store.
 final class TargetSetup {
 
   private static final String SAME_DISK =
@@ -128,7 +128,8 @@ final class TargetSetup {
                 StoredDisk.added(repository.target().address(), marker.diskName(), now, now))));
   }
 
-  /// A further disk has the key and the owner of the others. It is empty, or a copy of one of them.
+  /// Adds a disk, which gets the same key and owner as the target's other disks. It must be empty
+  /// or a copy of one of them.
   private void addDisk(
       BackupRecords.StoredTarget known, BackupTarget target, Optional<String> disk) {
     String name =
@@ -167,8 +168,8 @@ final class TargetSetup {
         it -> parts.withPlacement(it).cleaned(cleanMillis).withEarlierKey(!earlierKeys.isEmpty()));
   }
 
-  /// Takes the snapshots of a copied disk out of the record of its original. A disk that has all
-  /// that the store expects under its name is the original itself.
+  /// Removes the snapshots of a copied disk from the original disk's record. A disk that has every
+  /// snapshot expected under its name is the original itself, and is rejected.
   private void separate(Repository copy, Marker marker) {
     String address = copy.target().address();
     List<String> ids = copy.snapshots().ids();
@@ -190,7 +191,7 @@ final class TargetSetup {
         });
   }
 
-  /// Returns the ids of the snapshots that no prune removes.
+  /// Takes over a target, and returns the ids of the held snapshots, which are never pruned.
   private List<String> takeOver(
       TargetSecrets given, Optional<BackupRecords.StoredTarget> known, boolean keepFiles) {
     Repository repository = given.open();
@@ -200,14 +201,15 @@ final class TargetSetup {
       requireNoErasedFiles(repository);
     }
     Optional<Marker> found = repository.marker();
-    // Only a marker of 0.3.0, which has no second copy, has nothing that must be kept.
+    // An unreadable marker can be replaced only if it is from 0.3.0, which wrote no second copy and
+    // nothing that must be kept.
     if (found.isEmpty()
         && repository.integrity(Repository.copyOf(BackupTarget.MARKER)) == Integrity.UNREADABLE) {
       throw repository.unreadable(BackupTarget.MARKER);
     }
     List<StoredDisk> others = new ArrayList<>(known.isPresent() ? disks.of(address) : List.of());
     String name = found.map(Marker::diskName).orElse(Marker.FIRST_DISK);
-    // The other disks of this store must stay its own.
+    // Keep the owner id if the target has other disks, so that they still belong to this store.
     String owner =
         known
             .map(BackupRecords.StoredTarget::owner)
@@ -235,7 +237,7 @@ final class TargetSetup {
     return held;
   }
 
-  /// Writes the records of a target, in place of all earlier ones.
+  /// Writes a target's records, replacing all earlier ones.
   private void register(TargetSecrets secrets, Marker marker, List<StoredDisk> all) {
     SealedTarget sealed = secrets.seal(store.keys());
     List<RecordChange> changes = new ArrayList<>();
@@ -257,7 +259,8 @@ final class TargetSetup {
     records.change(changes);
   }
 
-  /// A store that was restored from another target may have files that were erased before.
+  /// Fails if the target records the erasure of files that this store has. That can happen if the
+  /// store was restored from another target.
   private void requireNoErasedFiles(Repository repository) {
     ErasedList foreign =
         ErasureLog.find(repository)
@@ -282,7 +285,8 @@ final class TargetSetup {
     }
   }
 
-  /// The snapshots of another store would be pruned in favour of this one's.
+  /// Fails if the target belongs to another store, whose snapshots would otherwise be pruned in
+  /// favour of this store's.
   private void requireOfThisStore(Repository repository) {
     if (repository.snapshots().ids().isEmpty()) {
       return;

@@ -21,14 +21,15 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs a task on a thread of its own, and renews its record meanwhile. The work stops when the
-/// record is no longer its own. Thread-safe.
+/// Runs one attempt of a task on its own thread, and keeps renewing the task's record. The work
+/// stops if the record no longer belongs to this attempt. Thread-safe.
 final class TaskAttempt implements TaskProgress {
 
   private static final Logger LOG = LoggerFactory.getLogger(TaskAttempt.class);
   private static final Duration STOP_WITHIN = Duration.ofSeconds(10);
 
-  /// After this many renewals without progress the target counts as hung, and the hold ends.
+  /// After this many renewals without progress, the target counts as hung. The task then fails,
+  /// which releases the garbage hold.
   private static final int STALLED_RENEWALS = 900;
 
   private final BackupRecords.RunningTask claim;
@@ -40,7 +41,7 @@ final class TaskAttempt implements TaskProgress {
   private final AtomicLong total = new AtomicLong();
   private volatile boolean stopped;
 
-  /// @param ownerCheck fails when another store has taken the target over
+  /// @param ownerCheck fails if another store has taken over the target
   TaskAttempt(BackupRecords.RunningTask claim, TaskRecords tasks, Runnable ownerCheck) {
     this.claim = claim;
     this.tasks = tasks;
@@ -72,7 +73,7 @@ final class TaskAttempt implements TaskProgress {
                   outcome.report().failures().size());
             }
           } catch (MillraceException e) {
-            // The record falls silent, so the task is done again.
+            // The record is no longer renewed, so the task will be run again.
             LOG.warn(
                 "event=backup-task-unrecorded task={} reason=\"{}\"",
                 claim.task().id(),
@@ -83,7 +84,7 @@ final class TaskAttempt implements TaskProgress {
         });
   }
 
-  /// @param error what stopped the task before its end
+  /// @param error the error that stopped the task before it finished
   private record Outcome(BackupReport report, Optional<ErrorMessage> error) {
     static Outcome of(ErrorMessage error) {
       return new Outcome(BackupReport.failed(error.text()), Optional.of(error));
@@ -147,7 +148,8 @@ final class TaskAttempt implements TaskProgress {
     return ended.getCount() == 0;
   }
 
-  /// Stops the work without ending the task. A thread that hangs in a target is left alone.
+  /// Stops the work without marking the task as finished. A thread that is stuck accessing a target
+  /// is left running.
   void abandon() {
     stopped = true;
     Waits.uninterrupted(() -> {

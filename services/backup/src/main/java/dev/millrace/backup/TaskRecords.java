@@ -21,8 +21,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// The one running task of a store, and the last ones that have ended. The record of the running
-/// task is the lock on all targets, and comes and goes with the hold on garbage. Thread-safe.
+/// The records of a store's single running backup task and its most recent finished tasks. The
+/// running task's record acts as the lock on all targets, and is created and deleted together with
+/// the hold on garbage collection. Thread-safe.
 final class TaskRecords {
 
   private static final int KEPT_ENDED = 10;
@@ -37,7 +38,7 @@ final class TaskRecords {
     this.records = new Records(catalog);
   }
 
-  /// Whether a task makes a snapshot.
+  /// Returns whether a task creates a snapshot.
   static boolean saves(StartBackupTask request) {
     return request.action() == BackupAction.RUN || request.action() == BackupAction.SCHEDULED;
   }
@@ -46,7 +47,7 @@ final class TaskRecords {
     return records.get(BackupRecords.RUNNING, BackupRecords.ONLY);
   }
 
-  /// The task that runs, or else the one that ended last.
+  /// Returns the running task, or else the most recently finished one.
   Optional<BackupTask> latest() {
     return running()
         .map(row -> row.value().task())
@@ -54,7 +55,7 @@ final class TaskRecords {
             records.all(BackupRecords.ENDED, "").reversed().stream().findFirst().map(Row::value));
   }
 
-  /// The task with this id, or NO_SUCH_RECORD.
+  /// Returns the task with this id, or fails with `NO_SUCH_RECORD`.
   BackupTask find(String id) {
     return running()
         .map(row -> row.value().task())
@@ -67,8 +68,9 @@ final class TaskRecords {
                     .formatted(Text.printable(id))));
   }
 
-  /// A target after a verification of all its data has found nothing. That ends the failure of an
-  /// earlier verification or prune. Only a run ends that of a run, but its advice is out of date.
+  /// Returns a target's record after a full verification has found no problems. This clears a
+  /// failure from an earlier verification or prune. A failed backup run is cleared only by a
+  /// successful run, but its message is replaced, because its advice is out of date.
   BackupRecords.StoredTarget verified(BackupRecords.StoredTarget target) {
     if (target.failure().isEmpty()) {
       return target;
@@ -94,10 +96,10 @@ final class TaskRecords {
                 .with(ErrorInfo.REASON, "verified-after-failure"));
   }
 
-  /// Makes a task the running one.
+  /// Records a task as the running one.
   ///
-  /// @param dead whether the one that is recorded may be replaced
-  /// @throws MillraceException RECORD_EXISTS
+  /// @param dead tests whether the currently recorded task may be replaced
+  /// @throws MillraceException `RECORD_EXISTS` if another task is running
   void claim(RunningTask claim, Predicate<RunningTask> dead) {
     String id = claim.task().id();
     Records.retry(() -> {
@@ -118,12 +120,12 @@ final class TaskRecords {
     });
   }
 
-  /// The record of an attempt; absent once it was cancelled or taken over.
+  /// Returns an attempt's record, or empty if the attempt has been cancelled or taken over.
   Optional<Row<RunningTask>> of(RunningTask attempt) {
     return running().filter(row -> row.value().attempt().equals(attempt.attempt()));
   }
 
-  /// Notes the progress of an attempt. Returns false when it is not the running one any more.
+  /// Records an attempt's progress. Returns false if it is no longer the running attempt.
   boolean renew(RunningTask attempt, long doneBytes, long totalBytes) {
     Optional<Row<RunningTask>> own = of(attempt);
     var task =
@@ -136,9 +138,9 @@ final class TaskRecords {
     return own.isPresent();
   }
 
-  /// Ends a task, if this is still its attempt.
+  /// Marks a task as finished, provided that this attempt still owns it.
   ///
-  /// @param blameTarget whether a failure becomes that of the target, which `health` shows
+  /// @param blameTarget whether to record a failure against the target, so that `health` shows it
   void end(RunningTask attempt, BackupReport report, boolean blameTarget) {
     end(attempt, report, blameTarget, FINDINGS);
   }
@@ -172,7 +174,8 @@ final class TaskRecords {
                 task.doneBytes(),
                 task.totalBytes(),
                 Optional.of(report))));
-    // Files that are not put back say little about the target: their places may be taken.
+    // Files that couldn't be restored say little about the target, because their destinations may
+    // simply be taken.
     if (blameTarget
         && task.request().action() != BackupAction.GET
         && !report.failures().isEmpty()) {

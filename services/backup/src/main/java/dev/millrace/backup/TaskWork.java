@@ -44,18 +44,19 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// What each kind of task does, and what it notes in the catalog.
+/// Performs each kind of backup task, and records its results in the catalog.
 final class TaskWork {
 
-  /// A step is done again after a change of the leader, or when it has missed a freed chunk.
+  /// A step is retried after a leader change, or if a chunk that it needed has been freed.
   private static final int ATTEMPTS = 4;
 
   private static final Duration PAUSE = Duration.ofSeconds(3);
 
-  /// The schedule prunes no younger snapshot: a person may just have made it for a purpose.
+  /// Scheduled prunes keep snapshots younger than this, because a user may have just created one on
+  /// purpose.
   private static final Duration RECENT = Duration.ofDays(1);
 
-  /// This many snapshots are named in the plan of a prune.
+  /// The maximum number of snapshots listed in a prune's plan.
   private static final int NAMED_SNAPSHOTS = 500;
 
   private final LocalBackupMaster.Parts parts;
@@ -66,8 +67,8 @@ final class TaskWork {
   private final Path scratch;
   private final TaskProgress progress;
 
-  /// Whether no master of 0.3.0 is left, which would prune without regard to the second copies and
-  /// to the store's list of snapshots.
+  /// True if no 0.3.0 master remains. Such a master would prune without regard to second copies or
+  /// the store's list of snapshots.
   private final boolean upgraded;
 
   TaskWork(
@@ -148,7 +149,7 @@ final class TaskWork {
     return parts.store().clock().currentMillis();
   }
 
-  /// The marker of a target that this task is going to write.
+  /// Returns the marker of a target that this task is about to write to, after checking its owner.
   private Marker marker() {
     return repository.beginKeyChange(repository.requireOwner(records.target(address).owner()));
   }
@@ -213,7 +214,8 @@ final class TaskWork {
     return new BackupReport(Optional.of(snapshot.id()), snapshot.figures(), notes, failures);
   }
 
-  /// A target that another store has taken over is verified without a record.
+  /// Verifies the target. If another store has taken it over, the result isn't recorded in this
+  /// store's disk records.
   private BackupReport verify(int percent) {
     String owner = records.target(address).owner();
     Optional<Marker> own =
@@ -250,13 +252,15 @@ final class TaskWork {
         failures.add(String.valueOf(e.getMessage()));
       }
     }
-    // A store or a prune that fails every day must not end the search for damage.
+    // Read back regardless, so that a backup or prune that fails every day doesn't stop the search
+    // for damage.
     failures.addAll(readBack());
     return new BackupReport(
         saved.snapshot(), saved.figures(), saved.notes(), failures.stream().distinct().toList());
   }
 
-  /// Removes what the rule does not keep, and nothing more.
+  /// Frees space on a full target by removing what the retention policy doesn't keep, and nothing
+  /// more.
   private void makeRoom(MillraceException full) {
     try {
       var _ = prune(scheduledPolicy(true), false);
@@ -296,8 +300,8 @@ final class TaskWork {
               .forEach(it -> kept.add(it.id()));
           return kept;
         },
-        // Erased bytes leave with their last snapshot. Other waste waits until it is worth the
-        // work.
+        // Erased data is removed together with its last snapshot. Other unused data waits until
+        // repacking is worthwhile.
         oldestMillis ->
             full || (oldestMillis > cleanMillis && !ErasedList.read(catalog).isEmpty()));
   }
@@ -351,7 +355,7 @@ final class TaskWork {
       ids = disk.stored().snapshots().missing();
       disk.deleted(ids);
       if (!ids.isEmpty()) {
-        // An older copy of the target may hold what was erased since.
+        // An older copy of the target may contain data that has since been erased.
         disk.update(it -> it.cleaned(0));
       }
     } else {

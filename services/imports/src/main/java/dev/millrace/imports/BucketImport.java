@@ -22,13 +22,14 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
-/// Imports one bucket: it repairs each key, compares both sides again, and carries the settings
-/// over. The settings come last, so that no lifecycle rule sees half of a history. See decision 69.
+/// Imports one bucket: it brings each key up to date, compares both sides again, and then copies
+/// the bucket's settings. The settings come last, so that no lifecycle rule sees a partial history.
+/// See decision 69.
 public final class BucketImport {
   /// Runs the work on many keys at once.
   public interface Workers {
-    /// Runs all that `producer` starts, and waits for it. With each piece of work the producer
-    /// gives the size of its largest transfer.
+    /// Runs all the work that `producer` submits, and waits for it. The producer passes the size of
+    /// each item's largest transfer along with the item.
     void runAll(Consumer<ObjLongConsumer<Runnable>> producer);
   }
 
@@ -39,7 +40,8 @@ public final class BucketImport {
   private volatile boolean incomplete;
   private volatile boolean anyKey;
 
-  /// Asks the source about its bucket `name`, which goes to `bucket`.
+  /// Prepares to import the source bucket `name` into `bucket`, and queries the source for its
+  /// versioning and lock settings.
   public BucketImport(
       ImportRun run,
       S3Client server,
@@ -88,8 +90,8 @@ public final class BucketImport {
     }
   }
 
-  /// Visits the keys of the source, and then the imported keys that only Millrace has. The former
-  /// are sorted here, because not every server lists in order.
+  /// Visits the source's keys, and then the imported keys that exist only in Millrace. The source's
+  /// keys are sorted here, because not every server lists them in order.
   private void forEachKey(boolean exists, BiConsumer<String, KeyImport> action) {
     Comparator<String> order =
         Comparator.comparing(key -> key.getBytes(UTF_8), Arrays::compareUnsigned);

@@ -6,14 +6,13 @@ import dev.millrace.base.Id128;
 import dev.millrace.model.VersionId;
 import dev.millrace.s3client.ListedVersion;
 import dev.millrace.s3client.protocol.Hasher;
-// |
 import java.nio.ByteBuffer;
 
-/// The ids of imported versions. An import keeps no journal: the id of an imported version says
-/// what it is a copy of, and is committed with it.
+/// Creates and recognises the ids of imported versions. An import keeps no journal. Instead, an
+/// imported version's id identifies its original, and is committed together with the version.
 ///
 /// ```
-/// | upper half of a new id | 40 bits of a hash of the source's version | 24 bits of a hash of both
+/// | upper half of a new id | 40-bit hash of the source version | 24-bit hash of both |
 /// ```
 final class CopyIds {
   private static final int CHECK_BITS = 24;
@@ -36,7 +35,8 @@ final class CopyIds {
     return copy.value().low() >>> CHECK_BITS;
   }
 
-  /// A null version keeps its id when it is replaced, so the id alone is not enough.
+  /// Returns the fingerprint of a source version. A null version keeps its id when it is replaced,
+  /// so the id alone isn't enough.
   static long fingerprint(ListedVersion version) {
     String id = version.id().isEmpty() ? "null" : version.id();
     return hash(

@@ -13,13 +13,14 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Decodes metadata. MinIO and AWS send a value that is not ASCII as encoded words (RFC 2047).
+/// Decodes metadata values. MinIO and AWS send non-ASCII values as encoded words (RFC 2047).
 final class EncodedWords {
   private static final Pattern WORD = Pattern.compile("(?i)=\\?utf-8\\?([bq])\\?([!->@-~]*)\\?=");
 
   private EncodedWords() {}
 
-  /// The text of a header's value. A value that no server would have encoded stays as it is.
+  /// Decodes a header value. A value that no server would have encoded isn't treated as encoded
+  /// words.
   static String decode(String value) {
     return decoded(value)
         .filter(text -> text.chars().anyMatch(c -> c > '~') && HeaderText.valid("name", text))

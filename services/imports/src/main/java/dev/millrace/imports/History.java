@@ -11,26 +11,28 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Compares the versions of one key on both sides. Long histories are kept in temporary files. Not
-/// thread-safe.
+/// Compares the versions of one key at the source and in Millrace. Long histories are kept in
+/// temporary files. Not thread-safe.
 ///
-/// The oldest versions of the source whose copies are in the same order stay in place. Each later
-/// one is copied, or its copy is promoted, so the last step makes the right version the current
-/// one.
+/// The oldest source versions whose copies are already in the right order stay in place. Each later
+/// version is copied, or its existing copy is promoted, so the last step makes the correct version
+/// current.
 ///
-/// A delete marker that was not imported stands in for one of the source at the same place. The
-/// same lifecycle rule adds markers on both sides, and those of release 0.2 have no origin.
+/// A delete marker that wasn't imported can stand in for a source marker at the same position. This
+/// is needed because the same lifecycle rule adds markers on both sides, and because markers
+/// imported by release 0.2 have no origin.
 final class History implements AutoCloseable {
-  /// A version or delete marker of the source.
+  /// A source version or delete marker, and its state in Millrace.
   ///
-  /// @param place counts from the oldest
-  /// @param copy absent when it is missing or lost, and for a stand-in
+  /// @param place its position in the history, counted from the oldest
+  /// @param copy empty if the copy is missing or lost, or if another delete marker stands in for it
   /// @param inPlace whether the target needs no change for it
   record Step(long place, ListedVersion version, Optional<HistoryEntry> copy, boolean inPlace) {}
 
   /// An imported version that no step uses.
   ///
-  /// @param superseded whether the source has its original, which has or gets another copy
+  /// @param superseded whether its original still exists at the source, and has or will get another
+  ///   copy
   record Surplus(HistoryEntry copy, boolean superseded) {}
 
   /// @param depth 0 for the current version
@@ -48,11 +50,11 @@ final class History implements AutoCloseable {
   private long oldestStandIns;
   private boolean blocked;
 
-  /// Reads both sides.
+  /// Reads and compares both histories.
   ///
-  /// @param source oldest first
-  /// @param target newest first
-  /// @param imported whether an import of this bucket has written an entry
+  /// @param source the source's entries, oldest first
+  /// @param target Millrace's entries, newest first
+  /// @param imported tests whether an entry was written by an import of this bucket
   History(
       Stream<ListedVersion> source, Stream<HistoryEntry> target, Predicate<HistoryEntry> imported) {
     try (var copies = sort(Copy.class, it -> CopyIds.fingerprint(it.entry().id()));

@@ -4,21 +4,20 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.s3client.ListedVersion;
 import java.util.Optional;
 
-/// An import tells it what happens, from any thread.
-
+/// Receives an import's progress and results. It may be called from any thread.
 public interface ImportListener {
-  /// What is counted of versions and delete markers that are not copied.
+  /// The counters for versions and delete markers that aren't copied.
   enum Count {
-    /// An earlier run has imported it.
+    /// An earlier run imported the version.
     PRESENT,
-    /// The version got another place, other tags or another lock.
+    /// The version's position in the history, its tags or its lock were corrected.
     REPAIRED,
     REMOVED
   }
 
   void count(Count what);
 
-  /// Reports the bytes that have arrived, which may be none. It throws to end the import.
+  /// Reports received bytes, possibly zero. It may throw to stop the import.
   void received(long bytes);
 
   /// A version or delete marker was stored.
@@ -26,8 +25,8 @@ public interface ImportListener {
   /// @param copy absent for a delete marker, and in a dry run
   void imported(ListedVersion version, Optional<ObjectInfo> copy);
 
-  /// Does the work for one key, and says whether it has succeeded. A failure that concerns all
-  /// other keys too is thrown.
+  /// Runs the work for one key, and returns whether it succeeded. A failure that affects all other
+  /// keys too is thrown.
   boolean attempt(String name, Runnable work);
 
   /// A key or a setting is not the same on both sides.
@@ -35,6 +34,6 @@ public interface ImportListener {
   /// @param how the difference and its remedy
   void differs(String name, String how);
 
-  /// Something of a bucket is not carried over. The same thing may be reported many times.
+  /// Reports that some part of a bucket isn't imported. The same item may be reported many times.
   void omitted(String bucket, String what);
 }

@@ -11,11 +11,10 @@ import dev.millrace.model.catalog.Page;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What all buckets of one import share.
+/// The options and dependencies that all buckets of one import share.
 ///
-/// @param mirror whether to remove imported versions that the source does not have
-/// @param ignoreEtags whether to verify each version by a second read
-
+/// @param mirror whether to remove imported versions that no longer exist at the source
+/// @param ignoreEtags whether to verify each version by reading it twice instead of by its ETag
 public record ImportRun(
     Millrace target,
     Mode mode,
@@ -23,13 +22,12 @@ public record ImportRun(
     boolean ignoreEtags,
     IdSource ids,
     ImportListener listener) {
-  /// What is done.
   public enum Mode {
     /// Copies and repairs, and then compares.
     IMPORT,
     /// Counts what an import would do.
     DRY_RUN,
-    /// The import only compares.
+    /// Only compares both sides.
     CHECK
   }
 

@@ -25,7 +25,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 
-/// Makes one key the same as at the source, or says how it differs. Not thread-safe.
+/// Makes one key's history match the source's, or reports how it differs. Not thread-safe.
 final class KeyImport implements AutoCloseable {
   private final ImportRun run;
   private final SourceBucket source;
@@ -57,7 +57,8 @@ final class KeyImport implements AutoCloseable {
     return new Page<>(page.entries(), page.last());
   }
 
-  /// A server may have several addresses, so the name of the bucket decides.
+  /// Returns whether an entry was imported from this bucket. A server may have several addresses,
+  /// so only the bucket name is compared.
   private boolean isImported(HistoryEntry entry) {
     return entry
         .origin()
@@ -65,8 +66,8 @@ final class KeyImport implements AutoCloseable {
         .orElseGet(() -> CopyIds.isImported(entry.id()));
   }
 
-  /// Takes the steps in their order, and ends at the first that fails. Nothing is removed before
-  /// the key has all versions of the source.
+  /// Applies the steps in order, and stops at the first failure. Nothing is removed until the key
+  /// has all the source's versions.
   void repair() {
     if (history.blocked()) {
       throw new MillraceException(ErrorCode.PRECONDITION_FAILED, blockage());
@@ -150,7 +151,8 @@ final class KeyImport implements AutoCloseable {
     }
   }
 
-  /// The tags and the lock at the source, when the copy has others. No listing shows them.
+  /// Returns the source's tags and lock if they differ from the copy's. Listings don't include
+  /// them, so they are requested separately.
   private Optional<ImportedDetails> newDetails(History.Step step) {
     return step.copy()
         .filter(copy -> !copy.deleteMarker())
@@ -163,7 +165,8 @@ final class KeyImport implements AutoCloseable {
         });
   }
 
-  /// The oldest go first, so that none of them becomes the current version for a moment.
+  /// Removes surplus copies, oldest first, so that none of them briefly becomes the current
+  /// version.
   private void removeSurplus() {
     boolean nullReplaced =
         history
@@ -199,7 +202,7 @@ final class KeyImport implements AutoCloseable {
     return run.mirror() && (source.lacks(key.value(), id) || isReplaced(id));
   }
 
-  /// Whether the source has another version under this id.
+  /// Returns whether the source now has a different version under this id.
   private boolean isReplaced(String id) {
     return history
         .steps()
@@ -207,7 +210,7 @@ final class KeyImport implements AutoCloseable {
         .anyMatch(it -> id.isEmpty() ? it.isNull() : it.id().equals(id));
   }
 
-  /// Why this run must not remove a copy, with the remedy.
+  /// Returns the reason, with a remedy, if this run must not remove a copy.
   private Optional<String> protection(HistoryEntry copy) {
     String byHand = ": remove it with 'millrace rm --version'";
     if (copy.origin().isEmpty()) {
@@ -227,8 +230,8 @@ final class KeyImport implements AutoCloseable {
         : Optional.of("the source lists no versions: use a key that may list them");
   }
 
-  /// The first difference, with its remedy. An import has just compared tags and locks, so only a
-  /// check asks for them.
+  /// Returns the first difference, with its remedy. Tags and locks are compared only in check mode,
+  /// because an import has just compared them.
   Optional<String> difference() {
     if (history.blocked()) {
       return Optional.of(blockage());
@@ -277,7 +280,8 @@ final class KeyImport implements AutoCloseable {
         : Optional.empty();
   }
 
-  /// A bucket with versioning keeps what a source without versioning has replaced.
+  /// Returns whether a copy is an old version that Millrace's versioned bucket has kept, although
+  /// the unversioned source has replaced it.
   private boolean isOwnHistory(HistoryEntry copy) {
     return !current.equals(Optional.of(copy.id()))
         && copy.origin()

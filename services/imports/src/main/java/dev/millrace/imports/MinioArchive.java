@@ -27,9 +27,9 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
-/// The ZIP file of `mc admin cluster iam export`.
+/// The contents of the ZIP file that `mc admin cluster iam export` creates.
 ///
-/// @param leftOut what it has beyond these, for people
+/// @param leftOut messages that tell the user which parts of the archive aren't imported
 public record MinioArchive(
     List<SetPolicy> policies,
     List<MinioGroup> groups,
@@ -38,7 +38,8 @@ public record MinioArchive(
     List<String> leftOut) {
   private static final int MAX_ENTRY_MIB = 16;
 
-  /// Reads and checks the whole file. No message quotes it, because it has secrets.
+  /// Reads and validates the whole file. Error messages never quote it, because it contains
+  /// secrets.
   ///
   /// @throws MillraceException INVALID_ARGUMENT
   public static MinioArchive read(Path file) throws IOException {
@@ -115,7 +116,7 @@ public record MinioArchive(
               || (policy.isObject()
                   && policy.path("Version").asText().isEmpty()
                   && !policy.hasNonNull("Statement"));
-      // MinIO writes the year 1 or 1970 for a key without an end.
+      // MinIO writes the year 1 or 1970 for a key that never expires.
       Optional<Long> end =
           Optional.of(key.path("expiration").asText(""))
               .filter(it -> !it.isEmpty())
@@ -157,7 +158,8 @@ public record MinioArchive(
       return Set.of("enabled", "on").contains(holder.path("status").asText());
     }
 
-    /// Names that can stay as they are come first, so that no adapted name takes their place.
+    /// Returns a table's names. Those that are valid in Millrace come first, so that no adapted
+    /// name takes their place.
     private static Stream<String> names(JsonNode table) {
       return table
           .propertyStream()

@@ -8,8 +8,8 @@ import dev.millrace.s3client.S3Client;
 import java.util.List;
 import java.util.Optional;
 
-/// Names the imported buckets that the source does not list any more. No import removes them,
-/// because a key may only have lost the right to see one.
+/// Reports imported buckets that the source no longer lists. An import never removes them, because
+/// the access key may merely have lost permission to see them.
 public final class RemovedBuckets {
   private RemovedBuckets() {}
 
@@ -33,7 +33,7 @@ public final class RemovedBuckets {
     }
   }
 
-  /// Where the first imported version of a bucket comes from.
+  /// Returns the source URL of a bucket's first imported version.
   private static Optional<String> source(ImportRun run, BucketName bucket) {
     return run.stored(bucket, "")
         .filter(copy -> CopyIds.isImported(copy.version()))

@@ -34,7 +34,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/// Reads the settings of a bucket of the source, and names those that Millrace can't take. Not
+/// Reads the settings of a source bucket, and reports those that Millrace can't import. Not
 /// thread-safe.
 final class SettingsReader {
   private final SourceBucket source;
@@ -56,12 +56,12 @@ final class SettingsReader {
     return unknown;
   }
 
-  /// The dialect of the policy that [#read] has read; absent for that of AWS.
+  /// Returns the dialect of the policy that [#read] found, or empty for the AWS dialect.
   Optional<Dialect> dialect() {
     return ofMinio ? Optional.of(Dialect.MINIO) : Optional.empty();
   }
 
-  /// Reads them for the bucket with this name in Millrace.
+  /// Reads the settings, adapted to the bucket's name in Millrace.
   SourceSettings read(BucketName target) {
     nameOthers();
     return new SourceSettings(
@@ -175,7 +175,8 @@ final class SettingsReader {
     return ofMinio ? forAnonymous(renamed) : Optional.of(renamed);
   }
 
-  /// MinIO applies a statement only to anonymous callers, so one that names users has no effect.
+  /// Keeps only the statements that apply to everyone. MinIO applies a bucket policy only to
+  /// anonymous callers, so a statement that names users has no effect there.
   private Optional<String> forAnonymous(String json) {
     ObjectNode policy = RecordJson.read(json.getBytes(UTF_8), ObjectNode.class);
     JsonNode statements = policy.path("Statement");
@@ -202,7 +203,8 @@ final class SettingsReader {
         || principal.valueStream().anyMatch(SettingsReader::namesAnyone);
   }
 
-  /// Leaving out a rule or a transition never removes more than the source does.
+  /// Parses the lifecycle rules. Omitting a rule or a transition is safe, because it never deletes
+  /// more than the source does.
   private List<LifecycleRule> lifecycle(XmlElement xml) {
     List<LifecycleRule> rules = new ArrayList<>();
     int number = 0;

@@ -11,8 +11,8 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.util.Map;
 
-/// The bytes of a version of the source. After a broken connection it goes on where it was. Not
-/// thread-safe.
+/// Streams the content of a source version, and resumes at the same offset after a broken
+/// connection. Not thread-safe.
 final class SourceBody extends BlockInput {
   private final S3Client server;
   private final Request request;
@@ -31,7 +31,7 @@ final class SourceBody extends BlockInput {
     requireListedVersion();
   }
 
-  /// The headers of the first answer, which describe the whole version.
+  /// Returns the headers of the first response, which describe the whole version.
   Map<String, String> headers() {
     return headers;
   }
@@ -61,7 +61,7 @@ final class SourceBody extends BlockInput {
     } catch (IOException e) {
       close();
       broken = true;
-      // The server answers, so other versions may be readable.
+      // The server does respond, so other versions may be readable.
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
           "every download from the source stops at byte %s: repair or remove this version there"

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// A bucket of the source, as far as the key may read it. Thread-safe.
+/// A bucket on the source server, as far as the access key may read it. Thread-safe.
 final class SourceBucket {
   private final S3Client server;
   private final String name;
@@ -28,9 +28,9 @@ final class SourceBucket {
   private final ObjectListing listing;
   private volatile boolean locksKnown;
 
-  /// Asks how the bucket keeps its versions.
+  /// Queries the bucket's versioning and object lock settings.
   ///
-  /// @param omitted is told what can't be carried over, perhaps many times
+  /// @param omitted receives a description of anything that can't be imported, possibly many times
   SourceBucket(S3Client server, String name, String prefix, Consumer<String> omitted) {
     this.server = server;
     this.name = name;
@@ -104,7 +104,7 @@ final class SourceBucket {
     return objectLock.flatMap(xml -> xml.text("ObjectLockEnabled")).orElse("").equals("Enabled");
   }
 
-  /// Whether the source has shown every lock that was asked for.
+  /// Returns whether every object lock requested so far could be read.
   boolean locksKnown() {
     return locksKnown;
   }
@@ -121,9 +121,9 @@ final class SourceBucket {
     return Request.of("GET", name, version, Map.of(part, ""));
   }
 
-  /// Reads a setting. One that is not set has no children.
+  /// Reads a setting. If it isn't set, the returned element has no children.
   ///
-  /// @return absent when the key may not read it
+  /// @return empty if the access key may not read it
   Optional<XmlElement> read(Request request, String root, String what) {
     Document answer = server.document(request);
     if (answer.refused(Refusal::denied)) {
@@ -140,10 +140,10 @@ final class SourceBucket {
     return new XmlElement(root, "", List.of());
   }
 
-  /// Reads the tags of a version. Some servers send no count of tags with an object, so this always
-  /// asks.
+  /// Reads a version's tags. Some servers don't send a tag count with an object, so the tags are
+  /// always requested.
   ///
-  /// @return absent when the key may not read them
+  /// @return empty if the access key may not read them
   Optional<Map<String, String>> tags(ListedVersion version) {
     return read(request(version, "tagging"), "Tagging", "tags of objects")
         .map(SourceBucket::tagsIn);
@@ -157,10 +157,10 @@ final class SourceBucket {
     return tags;
   }
 
-  /// Reads the lock of a version. The headers of a download would not do: they are left out in
-  /// silence for a key that may not know them.
+  /// Reads a version's object lock. The download's headers aren't sufficient, because they are
+  /// silently omitted if the access key may not see them.
   ///
-  /// @return absent in a bucket without locks, and when the key may not read it
+  /// @return empty if the bucket has no object lock, or if the access key may not read it
   Optional<ObjectLock> lock(ListedVersion version) {
     if (!hasLocks()) {
       return Optional.empty();
@@ -186,9 +186,10 @@ final class SourceBucket {
     }
   }
 
-  /// Whether the source confirms that it has no such version. A listing can leave things out.
+  /// Returns whether the source confirms that a version doesn't exist. Its absence from a listing
+  /// isn't proof.
   ///
-  /// @param id empty for the current version
+  /// @param id the version id, or empty for the current version
   boolean lacks(String key, String id) {
     var head =
         Request.of("HEAD", name + "/" + key, id.isEmpty() ? Map.of() : Map.of("versionId", id));

@@ -18,10 +18,10 @@ final class SourceEtags {
 
   private SourceEtags() {}
 
-  /// Finds the sizes of the parts from which the ETag was computed. The result is empty when the
-  /// ETag is not made of MD5s, or when the source does not tell those sizes.
+  /// Finds the part sizes from which the ETag was computed. Returns empty if the ETag isn't based
+  /// on MD5, or if the source doesn't report those sizes.
   ///
-  /// @param between runs before each request, and may throw
+  /// @param between called before each request, and may throw
   static Optional<Expected> of(
       S3Client server, String bucket, ListedVersion version, Runnable between) {
     Matcher form = MD5.matcher(version.etag());

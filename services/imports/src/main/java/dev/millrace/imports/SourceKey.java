@@ -77,8 +77,8 @@ final class SourceKey implements AutoCloseable {
     largestBytes = Math.max(largestBytes, version.sizeBytes());
   }
 
-  /// Versions and delete markers are each listed newest first, but some servers list the two kinds
-  /// apart.
+  /// Returns the entries, oldest first. Versions and delete markers are each listed newest first,
+  /// but some servers list the two kinds separately, so they are merged here.
   Stream<ListedVersion> oldestFirst() {
     if (ordered == null) {
       ordered = newSort();

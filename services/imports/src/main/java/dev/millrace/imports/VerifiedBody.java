@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Bytes that must have an ETag. When they have another, it withholds the last of them, so no put
-/// can store them: its failure is DIGEST_MISMATCH. Not thread-safe.
+/// A stream that verifies its content against an ETag. On a mismatch it withholds the last bytes
+/// and fails with `DIGEST_MISMATCH`, so that no put can store the data. Not thread-safe.
 final class VerifiedBody extends BlockInput {
   /// An ETag that can be computed from the bytes.
   ///
@@ -27,7 +27,7 @@ final class VerifiedBody extends BlockInput {
   private boolean verified;
   private volatile @Nullable MillraceException failure;
 
-  /// @param progress is told the length of each block, and may throw
+  /// @param progress receives the length of each block, and may throw
   VerifiedBody(SourceBody source, long sizeBytes, Expected expected, LongConsumer progress) {
     this.source = source;
     this.sizeBytes = sizeBytes;
@@ -36,7 +36,7 @@ final class VerifiedBody extends BlockInput {
     this.digest = new PartsDigest(source, expected.partBytes());
   }
 
-  /// Why a read has failed. A put reports only that its body failed.
+  /// Returns the cause of a failed read. A put reports only that its body failed.
   Optional<MillraceException> failure() {
     return Optional.ofNullable(failure);
   }

@@ -26,9 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Copies and verifies the bytes of one version.
+/// Copies and verifies the content of one version.
 ///
-/// @param id of the copy
+/// @param id the id for the copy
 record VersionCopy(
     ImportRun run,
     SourceBucket source,
@@ -104,7 +104,8 @@ record VersionCopy(
         expected.partBytes().isEmpty()
             ? Optional.of(Bytes.copyOf(HexFormat.of().parseHex(expected.etag())))
             : Optional.empty();
-    // Millrace takes versions with equal ETags for equal, so it keeps only one that is a digest.
+    // Millrace treats versions with equal ETags as equal, so keep the ETag only if it is a real
+    // digest.
     Optional<String> etag =
         Optional.of(version.etag()).filter(it -> PartsDigest.isEtag(it) && !run.ignoreEtags());
     var imported = new S3Attributes.Imported(order, etag, expected.partBytes(), lock);

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/// The parsed actions of one commit or checkpoint. It streams the JSON, because a tree would need
-/// many times the memory.
+/// The parsed actions of one Delta commit or checkpoint. The JSON is streamed, because a tree would
+/// need many times as much memory.
 final class DeltaActions {
   private static final JsonFactory JSON = new JsonFactory();
 
@@ -34,9 +34,9 @@ final class DeltaActions {
     this.files = files;
   }
 
-  /// Returns nothing if the JSON is damaged.
+  /// Parses a log file, or returns empty if its JSON is malformed.
   ///
-  /// @param files gets the relative path of each file that is added or removed
+  /// @param files receives the relative path of each data file that is added or removed
   static Optional<DeltaActions> parse(byte[] bytes, BiConsumer<String, State> files) {
     var actions = new DeltaActions(files);
     try (JsonParser json = JSON.createParser(bytes)) {

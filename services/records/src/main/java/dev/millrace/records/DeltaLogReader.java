@@ -38,8 +38,8 @@ public final class DeltaLogReader {
   private final Versions versions;
   private final Millrace backend;
 
-  /// The protocol is usually in the oldest commit, so without this every lookup would read them
-  /// all.
+  /// Caches the settings of each log file. The protocol is usually in the oldest commit, so without
+  /// the cache every lookup would read all commits.
   private final LruMap<VersionId, Map<DeltaActions.Setting, Boolean>> settings =
       new LruMap<>(CACHED_FILES);
 
@@ -48,14 +48,14 @@ public final class DeltaLogReader {
     this.backend = backend;
   }
 
-  /// Returns [DeltaActions#supported] of a file that was read recently.
+  /// Returns a log file's [DeltaActions#supported], if the file was read recently.
   Optional<Map<DeltaActions.Setting, Boolean>> cachedSettings(Listed file) {
     return settings.get(file.version());
   }
 
-  /// Returns nothing if the file is missing, damaged or too large.
+  /// Reads a commit or checkpoint. Returns empty if the file is missing, damaged or too large.
   ///
-  /// @param files gets the key of each data file that is added or removed
+  /// @param files receives the key of each data file that is added or removed
   /// @throws MillraceException UNAVAILABLE if no worker reads a checkpoint in time
   Optional<DeltaActions> read(ObjectRef ref, BiConsumer<String, State> files) {
     String root = DeltaNames.tableOfLogFile(ref.key().value()).orElseThrow();

@@ -24,10 +24,11 @@ import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Looks up single files in the logs of a bucket's Delta tables, for a query that does not get a
-/// log. It checks no rights. Thread-safe. See `docs/design/programs.md`.
+/// Looks up individual files in the logs of a bucket's Delta tables, for queries that don't receive
+/// the log themselves. It checks no permissions. Thread-safe. See `docs/design/programs.md`.
 public record DeltaTables(Versions versions, DeltaLogReader reader, BucketName bucket) {
-  /// What a log says of a file. Of two actions in one commit, the later constant holds.
+  /// A data file's state according to its table's log. If one commit has two actions for a file,
+  /// the constant declared later wins.
   public enum State {
     /// The file was removed, or is not committed.
     ABSENT("the log of its Delta table does not count it"),
@@ -55,8 +56,8 @@ public record DeltaTables(Versions versions, DeltaLogReader reader, BucketName b
     }
   }
 
-  /// Returns the states of those keys that are data files of a table. A subfolder that the log has
-  /// never used is not part of the table. Of nested tables, the inner one decides.
+  /// Returns the states of the keys that are data files of a table. A subfolder that the log has
+  /// never used isn't part of the table. If tables are nested, the inner one decides.
   public Map<String, State> states(Collection<String> keys) {
     Map<String, Set<String>> byRoot = new TreeMap<>();
     for (String key : keys) {
@@ -112,11 +113,11 @@ public record DeltaTables(Versions versions, DeltaLogReader reader, BucketName b
     return named;
   }
 
-  /// Reads a log from its newest file back, until it has found each key and each setting.
+  /// Replays a log backwards from its newest file, until it has found every key and every setting.
   ///
-  /// @param states gets the newest action for each key
-  /// @param mentioned gets the key of every data file in the actions that were read
-  /// @return why the table can't be read, if so
+  /// @param states receives the newest action for each key
+  /// @param mentioned receives the key of every data file in the actions that were read
+  /// @return the reason why the table can't be read, if there is one
   private Optional<State> replay(
       List<Listed> log,
       String root,
@@ -169,7 +170,7 @@ public record DeltaTables(Versions versions, DeltaLogReader reader, BucketName b
     return file.key().value();
   }
 
-  /// Gives the key of each data file that is added or removed by a new file in a log.
+  /// Reports each data file that a new log file adds or removes.
   ///
   /// @return false if other data files may be affected too
   public boolean changes(ObjectKey logFile, BiConsumer<String, State> actions) {

@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/// The kinds of record that can be exported. Each is exported through a view that has no secrets.
-/// Thread-safe.
+/// The registry of the record kinds that can be exported. Each is exported through a view that
+/// contains no secrets. Thread-safe.
 public final class Exports {
   private static final int PAGE_RECORDS = 100;
 
@@ -27,10 +27,10 @@ public final class Exports {
     handlers.add(AuditOperations.EXPORT_RECORDS, (_, request) -> export(request));
   }
 
-  /// Lets a kind be exported.
+  /// Makes a kind exportable.
   ///
-  /// @param name for people, in the plural
-  /// @param view the rows of one record
+  /// @param name the name that users see, in the plural
+  /// @param view converts one record to its exported rows
   public <T extends Record, V extends Record> void add(
       String name, Kind<T> kind, Class<V> type, Function<Row<T>, List<V>> view) {
     kinds.put(
@@ -47,9 +47,9 @@ public final class Exports {
         });
   }
 
-  /// Lets rows be exported that come from several kinds.
+  /// Registers an export whose rows come from several kinds.
   ///
-  /// @param pages gives the page after a [Rows#next]
+  /// @param pages returns the page that follows a [Rows#next] cursor
   public void add(String name, Function<Optional<String>, Rows> pages) {
     kinds.put(name, pages);
   }

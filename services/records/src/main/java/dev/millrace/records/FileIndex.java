@@ -18,31 +18,31 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Leads from a file, by its name or its content, to the records of one kind that speak of it.
-/// Thread-safe.
+/// A secondary index from a file's name or content to the records of one kind that refer to that
+/// file. Thread-safe.
 ///
-/// An entry's key is a term, and a hash of the record's key. Each hit is checked against its
-/// record, so a stale entry does no harm. Release 0.2 wrote no entries. So the first search under
-/// format 9 adds the missing ones, and until then each search reads all records.
+/// An entry's key is a search term followed by a hash of the record's key. Each hit is checked
+/// against its record, so stale entries are harmless. Release 0.2 wrote no entries, so the first
+/// search under format 9 builds the index. Until then, every search reads all records.
 ///
-/// @param terms of a record, made by [#term]
-/// @param completed adds to a record of release 0.2 what its terms need
+/// @param terms returns a record's search terms, created by [#term]
+/// @param completed fills in the fields that a record from release 0.2 needs for its terms
 public record FileIndex<T extends Record>(
     Records records,
     Kind<T> kind,
     Kind<Entry> entries,
     Function<T, List<String>> terms,
     UnaryOperator<T> completed) {
-  /// The key of the entry that says that no other is missing. No term begins so.
+  /// The key of the marker entry that says that the index is complete. No term starts with it.
   private static final String BUILT = "!";
 
-  /// Changes that are sent at the same time share a commit of the catalog.
+  /// How many records are indexed concurrently. Concurrent changes share a catalog commit.
   private static final int AT_ONCE = 32;
 
-  /// Names a record by its key.
+  /// An index entry, which points to a record by its key.
   public record Entry(String key) {}
 
-  /// Stands for exactly this name.
+  /// Returns the term that matches exactly this name.
   public static String term(KeyScope name) {
     return name + "\0";
   }
@@ -51,7 +51,7 @@ public record FileIndex<T extends Record>(
     return "=" + content + "\0";
   }
 
-  /// The beginning of the terms of all names that a scope covers.
+  /// Returns the prefix of the terms of all names that a scope covers.
   public static String within(KeyScope scope) {
     return scope.folder() ? scope.toString() : term(scope);
   }
@@ -64,7 +64,7 @@ public record FileIndex<T extends Record>(
         : records.any(kind, "");
   }
 
-  /// The changes that write a record in the place of another one, whose key may differ.
+  /// Returns the changes that write and index a record, replacing `before`, whose key may differ.
   public List<RecordChange> write(Optional<Row<T>> before, String key, T value) {
     List<RecordChange> changes = new ArrayList<>();
     before.ifPresent(row -> changes.addAll(delete(row)));
@@ -87,7 +87,7 @@ public record FileIndex<T extends Record>(
     return terms.apply(value).stream().map(term -> term + hash);
   }
 
-  /// The records with a term that begins with one of these texts.
+  /// Finds the records that have a term starting with one of these prefixes.
   public List<Row<T>> find(List<String> beginnings) {
     if (!records.any(kind, "")) {
       return List.of();
@@ -110,8 +110,8 @@ public record FileIndex<T extends Record>(
         .toList();
   }
 
-  /// Finds records by terms that are always written with them. The stream reads each record when it
-  /// is asked for, and ends after this many entries.
+  /// Finds records by terms that have always been indexed, so it needn't build the index. The
+  /// stream reads records lazily, and ends after `mostEntries` index entries.
   public Stream<Row<T>> first(List<String> beginnings, int mostEntries) {
     return beginnings.stream()
         .flatMap(beginning -> records.stream(entries, beginning))
@@ -130,7 +130,7 @@ public record FileIndex<T extends Record>(
     return terms.apply(row.value()).stream().anyMatch(term -> term.startsWith(beginning));
   }
 
-  /// Returns false when the catalog can't take the index at present.
+  /// Builds the index. Returns false if the catalog can't store it yet, or the disk is full.
   private boolean build() {
     return Failures.tolerating(
         Set.of(ErrorCode.UNSUPPORTED, ErrorCode.DISK_FULL),

@@ -23,10 +23,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
-/// The handler of each operation. It checks an operation's permission before its handler runs.
-/// Thread-safe.
+/// Maps each API operation to its handler, and checks an operation's required permission before
+/// calling the handler. Thread-safe.
 public final class Handlers {
-  /// The operations that a limited token may call. The commands for files need them, and each
+  /// The operations that a restricted token may call. The file commands need them, and each of them
   /// checks the caller's grants.
   private static final Set<Operation<?, ?>> FOR_LIMITED =
       Set.of(
@@ -65,7 +65,7 @@ public final class Handlers {
     Check.that(before == null, "two handlers of %s", operation.name());
   }
 
-  /// Adds the handler of an operation that has no answer.
+  /// Adds the handler of an operation that returns no result.
   public <Q extends Record> void addAction(
       Operation<Q, Operation.None> operation, BiConsumer<Caller, Q> action) {
     add(

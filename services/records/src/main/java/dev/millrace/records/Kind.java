@@ -9,62 +9,65 @@ import dev.millrace.model.catalog.StoredRecord;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// A kind of record in the catalog, and the changes to its records. A record is stored as JSON. A
-/// field that is added later must be one that may be left out ([Operation]). The names of fields
-/// and of enum constants are stored, so they never change. `StoredKinds` lists every kind, and
-/// `GoldenRecordsTest` has a record of each.
+/// Describes one kind of general record in the catalog, and builds the changes to its records. A
+/// record is stored as JSON, so a field that is added later must be optional (see [Operation]), and
+/// the names of fields and enum constants must never change. `StoredKinds` lists every kind, and
+/// `GoldenRecordsTest` has a sample record of each.
 ///
-/// @param name stored with every record, so it never changes
-/// @param format the feature format that must be in force before a record is written; 0 for any
+/// @param name stored with every record, so it must never change
+/// @param format the format version that must be in force before a record is written; 0 for any
 public record Kind<T extends Record>(String name, Class<T> type, Access access, int format) {
-  /// What the records of a kind have to do with access. It decides what becomes of them when an
+  /// How a kind's records relate to access control. This decides what happens to them when an
   /// earlier catalog is restored.
   public enum Access {
-    /// The records let someone in, or belong to a record that does. They are taken from the newest
-    /// catalog. When that is lost they are deleted, because they may have been revoked.
+    /// The records grant access, or belong to a record that does. They are taken from the newest
+    /// catalog. If that is lost, they are deleted, because they may have been revoked.
     GRANTS,
 
-    /// The records describe accounts and their rights, and let no one in by themselves. They are
-    /// taken from the newest catalog. When that is lost they stay, and the accounts are disabled.
+    /// The records describe accounts and their permissions, but grant no access by themselves. They
+    /// are taken from the newest catalog. If that is lost, they are kept, and the accounts are
+    /// disabled.
     ACCOUNTS,
 
     /// The records are restored like files.
     NONE
   }
 
-  /// A kind that older nodes know, or may ignore.
+  /// Creates a kind that older nodes either know or may safely ignore.
   public Kind(String name, Class<T> type, Access access) {
     this(name, type, access, 0);
   }
 
-  /// Returns this kind, marked so that a node of an older format must not ignore its records.
-  /// [Records] refuses to write them with UNSUPPORTED until this format is in force.
+  /// Returns a copy for a kind that nodes with an older format must not ignore. [Records] rejects
+  /// writes to it with UNSUPPORTED until this format is in force.
   public Kind<T> since(int first) {
     return new Kind<>(name, type, access, first);
   }
 
-  /// Adds a record, unless its key exists.
+  /// Returns a change that adds a record, on the condition that its key doesn't exist.
   public RecordChange create(String key, T value) {
     return new RecordChange(name, key, OptionalLong.of(0), encode(value), format);
   }
 
-  /// Adds or replaces a record.
+  /// Returns a change that adds or replaces a record.
   public RecordChange put(String key, T value) {
     return new RecordChange(name, key, OptionalLong.empty(), encode(value), format);
   }
 
-  /// Replaces a record, unless it has changed since it was read.
+  /// Returns a change that replaces a record, on the condition that it hasn't changed since it was
+  /// read.
   public RecordChange replace(Row<T> read, T value) {
     return new RecordChange(
         name, read.key(), OptionalLong.of(read.revision()), encode(value), format);
   }
 
-  /// Deletes a record, if it exists.
+  /// Returns a change that deletes a record if it exists.
   public RecordChange delete(String key) {
     return new RecordChange(name, key, OptionalLong.empty(), Optional.empty(), 0);
   }
 
-  /// Deletes a record, unless it has changed since it was read.
+  /// Returns a change that deletes a record, on the condition that it hasn't changed since it was
+  /// read.
   public RecordChange delete(Row<T> read) {
     return new RecordChange(
         name, read.key(), OptionalLong.of(read.revision()), Optional.empty(), 0);

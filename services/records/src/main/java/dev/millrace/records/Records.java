@@ -45,7 +45,7 @@ public final class Records {
     return new Page<>(page.entries().stream().map(kind::decode).toList(), page.last());
   }
 
-  /// All records whose keys begin with `prefix`. Their number must have a bound.
+  /// Returns all records whose keys start with `prefix`. Use it only where their number is bounded.
   public <T extends Record> List<Row<T>> all(Kind<T> kind, String prefix) {
     return stream(kind, prefix).toList();
   }
@@ -55,7 +55,7 @@ public final class Records {
     return CatalogQuery.ListRecords.all(catalog::query, kind.name(), prefix).map(kind::decode);
   }
 
-  /// Whether a key begins with `prefix`. It parses no JSON.
+  /// Whether any record's key starts with `prefix`. It parses no JSON.
   public boolean any(Kind<?> kind, String prefix) {
     return !catalog
         .query(new CatalogQuery.ListRecords(kind.name(), prefix, Optional.empty(), 1))
@@ -72,7 +72,8 @@ public final class Records {
     if (format >= FeatureFormat.MOVES) {
       catalog.execute(new CatalogCommand.RequireFormat(format));
     } else if (catalog.query(new CatalogQuery.CountJobs(Optional.empty())).isEmpty()) {
-      // Masters of release 0.3 lack that command. They refuse this one before format 9.
+      // Masters of release 0.3 don't have `RequireFormat`, but they reject `IndexJobs` before
+      // format 9.
       catalog.execute(new CatalogCommand.IndexJobs());
     }
     knownFormat.accumulateAndGet(format, Math::max);
@@ -100,33 +101,33 @@ public final class Records {
         .findFirst();
   }
 
-  /// Makes all changes or none.
+  /// Applies the changes atomically.
   ///
-  /// @throws MillraceException PRECONDITION_FAILED when the condition of one does not hold
+  /// @throws MillraceException PRECONDITION_FAILED if any change's condition doesn't hold
   public void change(RecordChange... changes) {
     change(List.of(changes));
   }
 
-  /// Makes all changes or none. Fails with PRECONDITION_FAILED when the condition of one does not
-  /// hold.
+  /// Applies the changes atomically. Fails with PRECONDITION_FAILED if any change's condition
+  /// doesn't hold.
   public void change(List<RecordChange> changes) {
     changes.forEach(change -> requireFormat(change.format()));
     catalog.execute(new CatalogCommand.ChangeRecords(changes));
   }
 
-  /// Makes the changes and executes the command, or does neither.
+  /// Applies the changes and executes the command, atomically.
   public <R> R change(List<RecordChange> changes, CatalogCommand<R> command) {
     changes.forEach(change -> requireFormat(change.format()));
     return catalog.execute(new CatalogCommand.WithRecords<>(changes, command));
   }
 
-  /// Runs a step that reads records and changes them, and repeats it when another change came
-  /// between.
+  /// Runs a read-modify-write step, and retries it if a concurrent change conflicts with it.
   public static <R> R retrying(Supplier<R> step) {
     return Retry.onConflict(step);
   }
 
-  /// Runs a step that has no result, and repeats it when another change came between.
+  /// Runs a read-modify-write step without a result, and retries it if a concurrent change
+  /// conflicts with it.
   public static void retry(Runnable step) {
     Retry.onConflict(() -> {
       step.run();

@@ -1,6 +1,6 @@
 package dev.millrace.records;
 
-/// A record as it was read.
+/// A record as read from the catalog, with its key and revision.
 ///
-/// @param revision changes with every change to the record
+/// @param revision changes whenever the record does
 public record Row<T>(String key, long revision, T value) {}

@@ -9,13 +9,13 @@ import dev.millrace.wire.seal.MasterKeys;
 import java.util.Arrays;
 import java.util.Base64;
 
-/// A short secret in a record, encrypted under a data key of its own.
+/// A short secret that is stored in a record, encrypted with its own data key.
 ///
-/// @param wrappedKey in base 64, like `sealed`
+/// @param wrappedKey the wrapped data key. Like the ciphertext in `sealed`, it is in Base64
 public record SealedSecret(int masterKey, String wrappedKey, String sealed) {
   private static final int TAG_BYTES = SealedChunk.SEALED_FRAME_BYTES - Limits.FRAME_BYTES;
 
-  /// Encrypts from one byte to one frame.
+  /// Encrypts a secret, whose length must be between one byte and one frame.
   public static SealedSecret of(byte[] secret, MasterKeys keys) {
     WrappedKey key = keys.newDataKey();
     byte[] bytes = Arrays.copyOf(secret, secret.length + TAG_BYTES);

@@ -13,14 +13,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Records whose access a restore has switched off, each with the value that it had before.
+/// Tracks the records whose access a restore has disabled, with their earlier values, so that the
+/// change can be undone.
 public final class Suspensions {
 
-  /// A suspension is stored under `KIND/KEY`, and is written together with the record, so both have
-  /// one revision.
+  /// A suspension is keyed by `KIND/KEY`. It is written together with its record, so both have the
+  /// same revision.
   ///
-  /// @param label names it for a person
-  /// @param before the record's JSON
+  /// @param label describes the record to a user
+  /// @param before the record's earlier JSON
   public record Suspension(String label, String before) {}
 
   public static final Kind<Suspension> KIND =
@@ -46,7 +47,8 @@ public final class Suspensions {
     }
   }
 
-  /// The labels of the first thousand that no one has changed since.
+  /// The labels of the first thousand suspensions, omitting those whose record has been changed
+  /// since.
   public List<String> labels() {
     return firstPage().stream()
         .filter(this::isUnchanged)
@@ -55,10 +57,10 @@ public final class Suspensions {
         .toList();
   }
 
-  /// Forgets all suspensions.
+  /// Removes all suspensions.
   ///
-  /// @param undo whether the records get their earlier values. One that was changed or deleted
-  ///   since stays as it is
+  /// @param undo whether to restore the records' earlier values. A record that has since been
+  ///   changed or deleted is left alone
   /// @return the labels of the records that were unchanged
   public List<String> end(boolean undo) {
     List<String> labels = new ArrayList<>();

@@ -8,9 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-/// Runs updates of records that many requests change at once, such as counters. Updates of one
-/// record take turns in this process, so that they conflict only with those of other gateways.
-/// Thread-safe.
+/// Runs updates of heavily contended records, such as counters. Updates of one record are
+/// serialized within this process, so they conflict only with those of other gateways. Thread-safe.
 public final class Updates {
   private static final int LOCKS = 64;
   private static final int WAIT_SECONDS = 30;
@@ -23,9 +22,9 @@ public final class Updates {
     }
   }
 
-  /// Runs a step under the lock of a key, and repeats it when another change came between.
+  /// Runs a step under a key's lock, and retries it if a concurrent change conflicts with it.
   ///
-  /// @throws MillraceException BUSY when the update does not get its turn
+  /// @throws MillraceException BUSY if contention prevents the update
   public <R> R run(String key, Supplier<R> step) {
     ReentrantLock lock = locks[Math.floorMod(key.hashCode(), LOCKS)];
     acquire(lock);

@@ -23,7 +23,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Looks up versions without a check of rights. A missing bucket or key has none. Thread-safe.
+/// Looks up file versions without checking permissions. A missing bucket or key simply has no
+/// versions. Thread-safe.
 public record Versions(Catalog catalog) {
   /// Most keys have few versions, and the rest of a page belongs to other keys.
   private static final int FIRST_PAGE_ENTRIES = 8;
@@ -35,8 +36,8 @@ public record Versions(Catalog catalog) {
         .map(StoredVersion.class::cast);
   }
 
-  /// What the outputs of a job were computed from: for a reused answer, the spec of the earlier
-  /// job.
+  /// The spec from which a job's outputs were computed. For a reused result, that is the earlier
+  /// job's spec.
   public Optional<JobSpec> computedBy(JobId id) {
     return job(id).map(job -> job.reusedFrom().flatMap(this::job).orElse(job).spec());
   }
@@ -58,7 +59,7 @@ public record Versions(Catalog catalog) {
     return list(scope, false, Optional.empty());
   }
 
-  /// Whether a name has no file, not even a deleted one. The markers of folders don't count.
+  /// Whether a scope contains no files, not even deleted ones. Folder markers don't count.
   public boolean isVacant(KeyScope scope) {
     return list(scope, true, Optional.empty())
         .allMatch(it -> it.key().value().endsWith("/") && it.sizeBytes() == 0);
@@ -93,9 +94,9 @@ public record Versions(Catalog catalog) {
     return KeyHistory.of(list(scope, true, after));
   }
 
-  /// Reads one page at a time.
+  /// Streams a scope's listing, one page at a time.
   ///
-  /// @param after the key after which the stream begins
+  /// @param after the key after which the stream starts
   public Stream<Listed> list(KeyScope scope, boolean allVersions, Optional<String> after) {
     var first =
         new ListRequest(

@@ -18,27 +18,27 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Keeps a catalog that is restored, or put back, from reviving access that was revoked. It changes
-/// this catalog before it replaces the one in use. Not thread-safe.
+/// Prevents a restored or rolled-back catalog from reviving access that has since been revoked. It
+/// modifies the restored catalog before that catalog replaces the one in use. Not thread-safe.
 public final class RestoredAccess {
-  /// This many of the largest records fit into one command.
+  /// The number of maximum-size records that fit into one catalog command.
   private static final int PAGE_RECORDS = RecordChange.COMMAND_BYTES / RecordChange.VALUE_BYTES;
 
   private final Catalog restored;
   private final List<Kind<?>> kinds;
 
-  /// @param kinds all that there are
+  /// @param kinds every kind of record
   public RestoredAccess(Catalog restored, List<Kind<?>> kinds) {
     this.restored = restored;
     this.kinds = List.copyOf(kinds);
   }
 
-  /// Takes accounts, groups, credentials, links and the audit log from the catalog that is
-  /// replaced. When that has no accounts, as after a rebuild, it knows of no revocation, and this
-  /// is [#suspend].
+  /// Copies accounts, groups, credentials, links and the audit log from the catalog that is being
+  /// replaced. If that catalog has no accounts, as after a rebuild, it can't tell what was revoked,
+  /// so this method falls back to [#suspend].
   ///
-  /// @param newest has every change that was acknowledged
-  /// @return what a person has to know
+  /// @param newest a catalog that contains every acknowledged change
+  /// @return a notice for the operator
   public Optional<String> takeFrom(Catalog newest) {
     if (!has(newest, RestoredAccounts.KIND) && has(restored, RestoredAccounts.KIND)) {
       return suspend();
@@ -57,10 +57,10 @@ public final class RestoredAccess {
         : Optional.empty();
   }
 
-  /// Ends all credentials and links, disables all accounts, and closes the buckets, because the
-  /// last revocations are not known.
+  /// Revokes all credentials and links, disables all accounts, and disables the access that bucket
+  /// policies and ACLs grant, because the latest revocations are unknown.
   ///
-  /// @return what a person has to know
+  /// @return a notice for the operator
   public Optional<String> suspend() {
     boolean any = has(restored, RestoredAccounts.KIND) || has(restored, "link");
     EndedKeys.note(restored);
@@ -83,8 +83,8 @@ public final class RestoredAccess {
     return notes.stream().reduce((first, second) -> first + "; " + second);
   }
 
-  /// A hash chain is taken whole. A rebuilt catalog has begun a new one, which must not replace a
-  /// longer log.
+  /// Copies the audit log's hash chain either completely or not at all. A rebuilt catalog starts a
+  /// new chain, which must not replace a longer log.
   private void takeAuditLog(Catalog newest) {
     long blocks = new AuditChain(new Records(newest)).length();
     if (blocks > 0 && blocks >= new AuditChain(new Records(restored)).length()) {

@@ -99,16 +99,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Millrace for people: the engine with accounts, rights and an audit log. There is one for a
-/// machine, or for each gateway of a cluster. Making it starts no thread and reads nothing.
-/// Thread-safe.
+/// The layer that frontends call on behalf of users. It adds accounts, permission checks and the
+/// audit log to the engine, and wires up the features built on them. A standalone machine has one
+/// instance, and a cluster has one per gateway. The constructor starts no threads and reads
+/// nothing. Thread-safe.
 public final class Service implements Access, AutoCloseable {
-  /// What the service is built on. It closes none of them.
+  /// The dependencies of the service, which doesn't close any of them.
   ///
-  /// @param engine without a check of rights
-  /// @param publicUrl the address at which people reach this gateway, without a final `/`; absent
-  ///   while it does not listen
-  /// @param requests to which the engine reports its downloads
+  /// @param engine the engine, without permission checks
+  /// @param publicUrl the address at which users reach this gateway, without a trailing `/`; empty
+  ///   while the gateway isn't listening
+  /// @param requests the request tracker to which the engine reports its downloads
   public record Parts(
       Millrace engine,
       Catalog catalog,
@@ -136,7 +137,7 @@ public final class Service implements Access, AutoCloseable {
   private volatile String s3Endpoint = "";
   private volatile Runnable replaceHomeToken = () -> {};
 
-  /// @param shared reads the files of links
+  /// @param shared reads the files that share links point to
   public Service(Parts parts, SharedReads shared, Duties duties) {
     this.duties = duties.over(parts.catalog());
     Millrace engine = parts.engine();
@@ -250,7 +251,8 @@ public final class Service implements Access, AutoCloseable {
     return analyses;
   }
 
-  /// Rights follow before links, which work only by the rights of their makers.
+  /// Sets up moves. Permissions must be moved before links, because a link works only with its
+  /// creator's permissions.
   private Moves addMoves(
       Parts parts,
       Records records,
@@ -413,12 +415,12 @@ public final class Service implements Access, AutoCloseable {
     return new AsCaller(caller);
   }
 
-  /// The layer that checks rights, for doors whose callers are not accounts.
+  /// Returns the layer that checks permissions, for frontends whose callers are not accounts.
   public Guard guard() {
     return guard;
   }
 
-  /// The table to which modules add operations of their own.
+  /// Returns the handler registry, to which other modules add their operations.
   public Handlers handlers() {
     return handlers;
   }
@@ -427,7 +429,7 @@ public final class Service implements Access, AutoCloseable {
     return audit;
   }
 
-  /// The clock of this node, which the other members may correct.
+  /// Returns this node's clock, which other cluster members may correct.
   public Clock clock() {
     return duties.clock();
   }
@@ -436,8 +438,8 @@ public final class Service implements Access, AutoCloseable {
     return s3;
   }
 
-  /// Sets what replaces the home's token when all credentials end. A cluster needs nothing, because
-  /// its token follows the master key.
+  /// Sets the action that replaces the home's administrator token when all credentials are revoked.
+  /// A cluster needs none, because its token changes with the master key.
   public void homeTokenIsReplacedBy(Runnable replace) {
     replaceHomeToken = replace;
   }
@@ -460,14 +462,14 @@ public final class Service implements Access, AutoCloseable {
     return volunteers;
   }
 
-  /// Writes the rest of the audit log.
+  /// Stops erasures and flushes the audit log.
   @Override
   public void close() {
     erasures.close();
     audit.close();
   }
 
-  /// The engine and the operations, with the rights of one caller.
+  /// A view of the engine and the operations that applies one caller's permissions.
   private final class AsCaller implements Millrace {
     private final Caller caller;
 

@@ -12,12 +12,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/// The alerts about quotas, rules, events and signing in, for the node that sends alerts.
+/// Collects the alerts about quotas, rules, events and sign-in for the node that sends alerts.
 public final class ServiceAlerts {
   private ServiceAlerts() {}
 
-  /// Adds them to other rules. While the catalog does not answer they stay as they were told, so
-  /// that the other alerts are still sent.
+  /// Returns a function that adds these alerts to the ones that `rules` produces. While the catalog
+  /// is unavailable, previously reported alerts are kept, so that the other alerts can still be
+  /// sent.
   public static UnaryOperator<Map<String, String>> and(
       Catalog catalog, UnaryOperator<Map<String, String>> rules) {
     return told -> {

@@ -27,8 +27,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Every kind of record, for code that treats them by what they declare. The build fails for a kind
-/// that is missing here.
+/// Lists every kind of general record, for code that handles records according to their declared
+/// properties. The build fails if a kind is missing here.
 public final class StoredKinds {
   private StoredKinds() {}
 
@@ -60,8 +60,8 @@ public final class StoredKinds {
         .toList();
   }
 
-  /// The kinds that grant access by a secret, or belong to such a record. A new kind that grants
-  /// access counts as one until it is named here.
+  /// Returns the kinds that grant access through a secret, or that belong to such a record. A new
+  /// kind that grants access counts as a credential unless it is excluded here.
   static List<Kind<?>> credentials() {
     Set<String> withoutSecret =
         Set.of(

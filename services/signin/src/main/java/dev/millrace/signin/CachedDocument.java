@@ -5,7 +5,8 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A document of the provider that is kept for a while. Failures are not kept. Thread-safe.
+/// Caches a document from the OpenID provider, such as its metadata or keys. Failures aren't
+/// cached. Thread-safe.
 final class CachedDocument<T> {
   private record Copy<T>(T value, long sinceNanos) {}
 
@@ -18,7 +19,7 @@ final class CachedDocument<T> {
     this.clock = clock;
   }
 
-  /// A copy that is younger than `age`.
+  /// Returns the document, and fetches it again unless the cached copy is younger than `age`.
   T get(Duration age) {
     Copy<T> known = copy;
     if (known == null || clock.nanoTime() - known.sinceNanos() >= age.toNanos()) {

@@ -4,12 +4,12 @@ import java.text.Normalizer;
 import java.util.Locale;
 import java.util.Set;
 
-/// A person as a directory or a provider describes them. Only issuer and subject identify the
-/// person: names and addresses change, and pass to others.
+/// A person as described by an LDAP directory or an OpenID provider. Only the issuer and subject
+/// identify the person, because names and e-mail addresses change and can be reassigned.
 ///
 /// @param issuer the provider's URL, or [#LDAP]
-/// @param fullName empty when it is not known, like `email`
-/// @param groups spelled as [GroupRules] spell them
+/// @param fullName an empty string if unknown, as is `email`
+/// @param groups spelled the same way as in [GroupRules]
 public record ExternalPerson(
     String issuer,
     String subject,
@@ -18,10 +18,11 @@ public record ExternalPerson(
     String email,
     Set<String> groups,
     boolean enabled) {
-  /// The issuer of all entries of a directory. Their ids are UUIDs, so its servers may change.
+  /// The issuer of all directory entries. It names no server, because entry ids are UUIDs and stay
+  /// valid when the servers change.
   public static final String LDAP = "ldap";
 
-  /// This leaves room for a number after the name.
+  /// The maximum length of a derived account name, which leaves room for a numeric suffix.
   private static final int NAME_CHARS = 56;
 
   public ExternalPerson {
@@ -32,7 +33,7 @@ public record ExternalPerson(
     return new ExternalPerson(issuer, other, name, fullName, email, groups, enabled);
   }
 
-  /// A valid name for the person's account, which may be taken.
+  /// Derives a valid account name for the person. The name may already be taken.
   public String accountName() {
     String plain =
         Normalizer.normalize(name.split("@", 2)[0], Normalizer.Form.NFKD)

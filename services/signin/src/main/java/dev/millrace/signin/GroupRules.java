@@ -7,10 +7,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What the groups of a directory or a provider mean in Millrace. Pure.
+/// Maps the groups of a directory or provider to sign-in permission, roles and Millrace groups.
+/// Pure.
 ///
-/// @param users the groups that may sign in, beside `administrators`; empty for everyone
-/// @param administrators empty when groups don't decide the role
+/// @param users the groups that may sign in, in addition to `administrators`; empty to allow
+///   everyone
+/// @param administrators the groups whose members are administrators; empty if groups don't decide
+///   the role
 public record GroupRules(List<String> users, List<String> administrators, List<Mapping> mappings) {
   /// The members of the group `external` join Millrace's group `local`.
   public record Mapping(String external, String local) {
@@ -60,7 +63,7 @@ public record GroupRules(List<String> users, List<String> administrators, List<M
         : Optional.of(!Collections.disjoint(administrators, person.groups()));
   }
 
-  /// The groups of Millrace to which a person belongs, in order.
+  /// The Millrace groups that a person belongs to, sorted by name.
   public List<String> localGroups(ExternalPerson person) {
     return mappings.stream()
         .filter(it -> person.groups().contains(it.external()))

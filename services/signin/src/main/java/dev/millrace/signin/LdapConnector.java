@@ -16,13 +16,13 @@ import java.util.List;
 import java.util.Set;
 import javax.net.ssl.SSLSocketFactory;
 
-/// Opens connections to the first server of a directory that answers, and begins with that one the
+/// Connects to the first of a directory's servers that responds, and tries that server first the
 /// next time. Thread-safe.
 public final class LdapConnector {
   private static final int CONNECT_MILLIS = 5_000;
   private static final int ANSWER_MILLIS = 10_000;
 
-  /// These codes say that a server does not work, and nothing about the request.
+  /// The result codes that indicate a server failure rather than a problem with the request.
   private static final Set<ResultCode> NO_ANSWER =
       Set.of(
           ResultCode.TIMEOUT,
@@ -33,7 +33,8 @@ public final class LdapConnector {
           ResultCode.BUSY,
           ResultCode.UNAVAILABLE);
 
-  /// The first requests on an anonymous connection. After a success the step owns the connection.
+  /// The first requests on a new, anonymous connection. If the step succeeds, it owns the
+  /// connection.
   @FunctionalInterface
   interface Step<R> {
     R on(LDAPConnection connection) throws LDAPException;
@@ -58,10 +59,10 @@ public final class LdapConnector {
     return Url.parse(url, "ldap").filter(Url::isOrigin).isPresent();
   }
 
-  /// Takes a step at the first server that answers it. Without one, it fails as [ProviderFailures]
-  /// says.
+  /// Runs a step on the first server that responds. If none does, it fails as described in
+  /// [ProviderFailures].
   ///
-  /// @throws LDAPException when a server refuses the step
+  /// @throws LDAPException if a server rejects the step
   <R> R connect(Step<R> step) throws LDAPException {
     MillraceException failure = ProviderFailures.of("directory", "not set up", "set ldap.url");
     for (String server : inOrder()) {
@@ -91,7 +92,8 @@ public final class LdapConnector {
     throw failure;
   }
 
-  /// Notes the failure of a later request.
+  /// Reports a failed request on an established connection, so that an unresponsive server is tried
+  /// last.
   void failed(LDAPConnection connection, LDAPException failure) {
     if (NO_ANSWER.contains(failure.getResultCode())) {
       tryLast(String.valueOf(connection.getConnectionName()));

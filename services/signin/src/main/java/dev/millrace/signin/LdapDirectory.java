@@ -24,14 +24,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A connection to an LDAP directory or an Active Directory, as its search account. Filters are
-/// built from values, never from text that a person has typed. All methods fail as
-/// [ProviderFailures] says. Not thread-safe.
+/// A connection to an LDAP directory or Active Directory, bound as the search account. Filters are
+/// built from values, never by parsing text that a user typed. All methods fail as described in
+/// [ProviderFailures]. Not thread-safe.
 public final class LdapDirectory implements AutoCloseable {
   private static final String ACTIVE_DIRECTORY_CAPABILITY = "1.2.840.113556.1.4.800";
 
-  /// Two matches tell that a name is not unique. The rest is room for their copies in a compat
-  /// tree.
+  /// The search size limit. Two matches prove that a name isn't unique, and the rest allows for
+  /// their copies in a compat tree.
   private static final int MAX_MATCHES = 10;
 
   /// FreeIPA shows this id to an ordinary search account, and hides `entryUUID`.
@@ -41,9 +41,9 @@ public final class LdapDirectory implements AutoCloseable {
 
   private record Bound(LDAPConnection connection, Entry root) {}
 
-  /// A person, and the place of the entry.
+  /// A person found in the directory, with the DN of their entry.
   ///
-  /// @param subjects all ids that the entry shows; the person has the first
+  /// @param subjects all ids that the entry exposes; `person` has the first
   public record Found(String dn, ExternalPerson person, List<String> subjects) {}
 
   private final SignInSettings settings;
@@ -109,7 +109,8 @@ public final class LdapDirectory implements AutoCloseable {
     }
   }
 
-  /// Groups usually lie beside the people, so they are searched from the top.
+  /// Returns the naming context that contains `base`. Groups are searched from there, because they
+  /// are usually beside the people's subtree rather than in it.
   private static String contextOf(String base, List<String> contexts) throws LDAPException {
     for (String context : contexts) {
       if (DN.isAncestorOf(context, base, true)) {
@@ -127,7 +128,7 @@ public final class LdapDirectory implements AutoCloseable {
     }
   }
 
-  /// The kind of the directory and the place of its people, for an administrator.
+  /// Describes the directory's type, address and search base for an administrator.
   public String describe() {
     return "%s at %s%s, people under %s"
         .formatted(
@@ -142,10 +143,11 @@ public final class LdapDirectory implements AutoCloseable {
     return groups.warnings();
   }
 
-  /// The one person with this name, `DOMAIN\name` or e-mail address.
+  /// Finds the person with this user name, `DOMAIN\name` or e-mail address, provided that exactly
+  /// one matches.
   public Optional<Found> byName(String typed) {
     String name = activeDirectory ? typed.substring(typed.indexOf('\\') + 1) : typed;
-    // In this order, an address that a person may edit can't hide the name of another.
+    // Search in this order, so that a user-editable address can't shadow someone else's name.
     List<String> attributes =
         name.contains("@")
             ? List.of(nameAttribute(), "userPrincipalName", "mail")
@@ -176,8 +178,8 @@ public final class LdapDirectory implements AutoCloseable {
     return found;
   }
 
-  /// Fails unless the search account sees a person other than itself. A directory answers an
-  /// account without rights as if it were empty.
+  /// Fails unless the search account can see a person other than itself. To an account without
+  /// permissions, a directory looks empty.
   public void requirePeople() {
     requirePeopleWith(visibleId());
   }
@@ -203,7 +205,8 @@ public final class LdapDirectory implements AutoCloseable {
     }
   }
 
-  /// Fails unless the search account can read all that a sign-in needs of some person.
+  /// Fails unless the search account can read all the attributes that a sign-in needs, using one
+  /// person as a sample.
   public void requireReadable() {
     var _ = people(Filter.createPresenceFilter(visibleId())).stream().findFirst().map(this::read);
   }
@@ -236,7 +239,7 @@ public final class LdapDirectory implements AutoCloseable {
     return withoutCopies(matches(wanted), context);
   }
 
-  /// Some of the entries of people who match.
+  /// Searches for matching people, up to the size limit.
   private List<SearchResultEntry> matches(Filter wanted) {
     List<Filter> all =
         new ArrayList<>(List.of(wanted, Filter.createPresenceFilter(nameAttribute())));
@@ -313,7 +316,8 @@ public final class LdapDirectory implements AutoCloseable {
     return Objects.requireNonNull(result.getSearchEntries());
   }
 
-  /// FreeIPA shows each person and group again under `cn=compat`, without locks and ends.
+  /// Removes FreeIPA's duplicates of people and groups under `cn=compat`, which show neither locks
+  /// nor expiry dates.
   static List<SearchResultEntry> withoutCopies(List<SearchResultEntry> entries, String context) {
     return entries.stream().filter(entry -> !isCopy(entry.getDN(), context)).toList();
   }

@@ -19,9 +19,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds which of the groups in the settings a person belongs to. Nested and primary groups count,
-/// so `memberOf` is of no use. A short name must name one group: otherwise anyone who may make a
-/// group somewhere in the directory could make a second "Admins". Not thread-safe.
+/// Finds which of the configured groups a person belongs to. Nested and primary groups count, so
+/// `memberOf` isn't sufficient. A short name must match exactly one group, because otherwise anyone
+/// who may create a group somewhere in the directory could create a second "Admins". Not
+/// thread-safe.
 final class LdapGroups {
   private static final int MAX_LEVELS = 16;
   private static final List<String> GROUP_CLASSES =
@@ -36,8 +37,8 @@ final class LdapGroups {
 
   private final List<String> warnings = new ArrayList<>();
 
-  /// Looks the groups up. It fails when one that may sign in is not found, because all of its
-  /// members would seem to have left.
+  /// Looks up the configured groups. Fails if a group that may sign in isn't found, because all its
+  /// members would otherwise appear to have left.
   LdapGroups(LDAPConnection connection, boolean activeDirectory, String base, GroupRules rules)
       throws LDAPException {
     this.connection = connection;

@@ -7,10 +7,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Reads from the entry of a person whether the account may be used at a given time. Many
-/// directories accept the password of an expired account, so a bind does not tell. Pure.
+/// Determines from a person's directory entry whether the account is usable at a given time. A bind
+/// can't tell, because many directories accept an expired account's password. Pure.
 record LdapValidity(Entry entry, boolean activeDirectory) {
-  /// Some are operational attributes, which a directory sends only when they are named.
+  /// The attributes to request. Some are operational attributes, which a directory returns only if
+  /// they are named.
   static final List<String> ATTRIBUTES =
       List.of(
           "userAccountControl",
@@ -29,11 +30,12 @@ record LdapValidity(Entry entry, boolean activeDirectory) {
   /// Active Directory counts time from 1601, in units of 100 ns.
   private static final long MILLIS_FROM_1601_TO_1970 = 11_644_473_600_000L;
 
-  /// OpenLDAP's value for a lock by an administrator. A lock after wrong passwords is not a
-  /// departure.
+  /// OpenLDAP's value for a lock by an administrator. A lockout after wrong passwords doesn't mean
+  /// that the person has left.
   private static final String LOCKED_FOR_GOOD = "000001010000Z";
 
-  /// Fails as [ProviderFailures] says when the entry does not tell.
+  /// Whether the account is neither locked nor expired. Fails as described in [ProviderFailures] if
+  /// the entry hides the necessary attributes.
   boolean enabledAt(long nowMillis) {
     if (isLocked() || isExpired(nowMillis)) {
       return false;
@@ -48,7 +50,7 @@ record LdapValidity(Entry entry, boolean activeDirectory) {
           "it does not show accountExpires of " + entry.getDN(),
           "use port 636 or 389 and not the global catalog, and let the search account read this attribute");
     }
-    // In FreeIPA, one permission covers the name of a principal, its end and its lock.
+    // In FreeIPA, one permission covers a principal's name, expiry and lock.
     if (entry.hasObjectClass("ipaObject")
         && entry.hasObjectClass("krbPrincipalAux")
         && !entry.hasAttribute("krbPrincipalName")) {

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// The HTTP requests to an OpenID provider. They fail as [ProviderFailures] says. Thread-safe.
+/// Sends HTTP requests to an OpenID provider. They fail as described in [ProviderFailures].
+/// Thread-safe.
 final class OpenIdCalls {
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
   private static final int ANSWER_BYTES = (int) ByteUnits.MIB;
@@ -53,14 +54,14 @@ final class OpenIdCalls {
       return at(name) != null;
     }
 
-    /// The texts of a list, or the one text.
+    /// Returns a field's strings, whether it is a list or a single string.
     List<String> texts(String name) {
       Object value = at(name);
       Stream<?> entries = value instanceof List<?> list ? list.stream() : Stream.ofNullable(value);
       return entries.filter(String.class::isInstance).map(String.class::cast).toList();
     }
 
-    /// Dots in the name lead into objects, unless a field has the whole name.
+    /// Looks up a field. Dots in the name select nested fields, unless a field has the whole name.
     private @Nullable Object at(String name) {
       Object value = values;
       for (String step :
@@ -71,7 +72,7 @@ final class OpenIdCalls {
     }
   }
 
-  /// The answer to a form.
+  /// The provider's response to a posted form.
   record Answer(int status, Fields fields) {
     String error() {
       return fields.text("error");
@@ -97,7 +98,7 @@ final class OpenIdCalls {
     this.trust = settings.trust(SignInKey.OIDC_AUTHORITY);
   }
 
-  /// Whether a text is a URL with HTTPS, or one of this machine.
+  /// Whether a string is an HTTPS or loopback URL.
   static boolean isSecure(String text) {
     return Url.parse(text)
         .filter(url -> url.secure() || Hosts.isLoopback(url.host()))
@@ -116,7 +117,8 @@ final class OpenIdCalls {
         .fields();
   }
 
-  /// Sends a form. A refusal of OAuth is an answer with the field `error`, and a status below 500.
+  /// Posts a form. An OAuth error, which has an `error` field and a status below 500, is returned
+  /// rather than thrown.
   Answer post(String url, Map<String, String> headers, Map<String, String> fields) {
     Map<String, String> all = new HashMap<>(headers);
     all.put("Content-Type", "application/x-www-form-urlencoded");

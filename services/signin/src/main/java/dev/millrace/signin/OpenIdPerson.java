@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// A person as the claims of an OpenID provider describe them.
+/// A person as described by an OpenID provider's claims.
 ///
-/// @param person with the subject under which an account should be linked
-/// @param subjects all under which one may be linked already. The first is the claim `sub`, and the
-///   others have the form `CLAIM=VALUE`
-/// @param thin whether the claim with the groups is missing, so that the groups are not known
-/// @param issuedMillis of the token; 0 if it does not say
+/// @param person has the preferred subject, to which an account should be linked
+/// @param subjects all subjects to which an account may already be linked. The first is the `sub`
+///   claim, and the others have the form `CLAIM=VALUE`
+/// @param thin whether the groups claim is missing, so that the groups are unknown
+/// @param issuedMillis when the token was issued, or 0 if it doesn't say
 public record OpenIdPerson(
     ExternalPerson person, List<String> subjects, boolean thin, long issuedMillis) {
   public OpenIdPerson {

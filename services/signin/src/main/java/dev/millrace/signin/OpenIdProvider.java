@@ -20,14 +20,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// A client of OpenID Connect: the code flow with PKCE, refresh tokens, and the device flow (RFC
-/// 8628).
+/// An OpenID Connect client that supports the authorization code flow with PKCE, refresh tokens,
+/// and the device flow (RFC 8628).
 ///
-/// It keeps nothing about a sign-in. `state`, `nonce` and the verifier of PKCE are derived from a
-/// random seed, which the person's browser or command keeps. So any gateway can finish a sign-in.
+/// It stores nothing about a sign-in in progress. The `state`, `nonce` and PKCE verifier are
+/// derived from a random seed that the user's browser or command keeps, so any gateway can finish a
+/// sign-in.
 ///
-/// Methods fail with UNAUTHENTICATED when the person is refused, and otherwise as
-/// [ProviderFailures] says. Thread-safe.
+/// Methods fail with UNAUTHENTICATED if the user is rejected, and otherwise as described in
+/// [ProviderFailures]. Thread-safe.
 public final class OpenIdProvider {
   private static final Duration METADATA_KEPT = Duration.ofMinutes(5);
   private static final String TOKEN_ENDPOINT = "token_endpoint";
@@ -38,7 +39,7 @@ public final class OpenIdProvider {
 
   private static final String MADE_UP = "test";
 
-  /// The errors of OAuth that are about the client or the provider, and not about a code or token.
+  /// The OAuth errors that concern the client or the provider, rather than a code or token.
   private static final Set<String> NOT_ABOUT_GRANT =
       Set.of(
           "invalid_client",
@@ -49,7 +50,7 @@ public final class OpenIdProvider {
           "temporarily_unavailable",
           "slow_down");
 
-  /// A device flow that waits for the person.
+  /// A device flow that is waiting for the user's approval.
   public record DeviceCode(
       String deviceCode, String userCode, String url, long intervalSeconds, long lifetimeSeconds) {}
 
@@ -68,9 +69,9 @@ public final class OpenIdProvider {
     }
   }
 
-  /// The answer to a refresh.
+  /// The result of a token refresh.
   ///
-  /// @param person absent when the provider sends no claims
+  /// @param person empty if the provider sent no claims
   public record RefreshResult(boolean refused, Optional<OpenIdPerson> person) {}
 
   private final SignInSettings settings;
@@ -88,7 +89,8 @@ public final class OpenIdProvider {
     this.tokens = new WebTokens(() -> calls.get(endpoint("jwks_uri"), Map.of()), clock);
   }
 
-  /// An issuer as [ExternalPerson] has it. People add or omit the last slash.
+  /// Normalizes an issuer URL to the form in [ExternalPerson], because users add or omit the
+  /// trailing slash.
   public static String normalIssuer(String issuer) {
     return issuer.replaceFirst("/$", "");
   }
@@ -117,9 +119,9 @@ public final class OpenIdProvider {
     return url;
   }
 
-  /// Fails unless the provider answers, has keys, and knows this client and its secret.
+  /// Fails unless the provider responds, publishes keys, and accepts this client and its secret.
   ///
-  /// @param redirectUri one that is registered. Authentik refuses the client with any other
+  /// @param redirectUri a registered URI, because Authentik rejects the client with any other
   public void check(String redirectUri) {
     var _ = metadata.get(Duration.ZERO);
     if (tokens.keyCount() == 0) {
@@ -129,9 +131,10 @@ public final class OpenIdProvider {
     proveClient(redirectUri);
   }
 
-  /// A provider checks the client before the code, so a made-up code tests the secret. An error
-  /// such as `invalid_request` may be about either. It is about the code if a made-up token or a
-  /// wrong secret gets another one. See `docs/design/access.md`.
+  /// Tests the client secret by redeeming a made-up code, which works because providers check the
+  /// client before the code. An error such as `invalid_request` could refer to either. It is taken
+  /// to refer to the code if a made-up refresh token or a wrong secret produces a different error.
+  /// See `docs/design/access.md`.
   private void proveClient(String redirectUri) {
     Map<String, String> form = codeForm(MADE_UP, redirectUri, MADE_UP);
     Answer answer = post(TOKEN_ENDPOINT, form);
@@ -152,14 +155,14 @@ public final class OpenIdProvider {
     return answer.status() == 400 && !NOT_ABOUT_GRANT.contains(answer.error());
   }
 
-  /// A limit on the rate of requests proves nothing.
+  /// Whether a control request got a different error. A rate-limit response proves nothing.
   private static boolean differs(Answer answer, Answer control) {
     return control.status() != 429 && !answer.isSameError(control);
   }
 
-  /// Where the browser goes to sign in.
+  /// Returns the URL that the browser visits to sign in.
   ///
-  /// @param offline whether to ask for a refresh token that outlives the session at the provider
+  /// @param offline whether to request a refresh token that outlives the session at the provider
   public String authorizationUrl(String redirectUri, String seed, boolean offline) {
     Map<String, String> query = request(seed);
     query.put("response_type", "code");
@@ -183,14 +186,14 @@ public final class OpenIdProvider {
     return metadata.get(METADATA_KEPT).texts("scopes_supported").contains(OFFLINE);
   }
 
-  /// Google refuses the scope for offline access, and has parameters of its own instead.
+  /// Detects Google, which rejects the `offline_access` scope and uses its own parameters instead.
   private boolean isGoogle() {
     return endpoint("authorization_endpoint").endsWith("/o/oauth2/v2/auth");
   }
 
-  /// The person who has come back from [#authorizationUrl].
+  /// Completes the sign-in of a user who has returned from [#authorizationUrl].
   ///
-  /// @throws MillraceException UNSUPPORTED when the provider allows this person no offline access
+  /// @throws MillraceException UNSUPPORTED if the provider doesn't allow this user offline access
   public Grant finish(String code, String state, String redirectUri, String seed) {
     if (seed.isEmpty() || !state.equals(digest("state " + seed))) {
       throw new MillraceException(
@@ -208,7 +211,7 @@ public final class OpenIdProvider {
     if (!claims.text("nonce").equals(digest("nonce " + seed))) {
       throw WebTokens.refusal("it belongs to another sign-in");
     }
-    // A token that ends with the session at the provider is refused after each working day.
+    // A token that expires with the provider's session would be rejected after every working day.
     boolean endsWithSession =
         answer.number("refresh_expires_in", 0) > 0 && !answer.text("scope").contains(OFFLINE);
     var person = person(withUserInfo(claims, answer));
@@ -218,10 +221,10 @@ public final class OpenIdProvider {
     return new Grant(person, lasting ? refreshToken : Optional.empty());
   }
 
-  /// Asks whether the provider still vouches for the person of a refresh token.
+  /// Uses a refresh token to ask whether the provider still accepts its user.
   ///
   /// @param redirectUri as for [#check]
-  /// @param rotated gets the token that replaces this one, before anything else can fail
+  /// @param rotated receives the replacement token, before anything else can fail
   public RefreshResult refresh(String token, String redirectUri, Consumer<String> rotated) {
     Answer reply = post(TOKEN_ENDPOINT, refreshForm(token));
     if (List.of(INVALID_GRANT, "interaction_required").contains(reply.error())
@@ -290,7 +293,7 @@ public final class OpenIdProvider {
     };
   }
 
-  /// The person of a token that a program has got from the provider by itself.
+  /// Verifies a token that a program obtained directly from the provider, and returns its person.
   public OpenIdPerson ofWebToken(String token) {
     List<String> audiences = new ArrayList<>(settings.list(SignInKey.OIDC_AUDIENCES));
     audiences.add(clientId);
@@ -338,7 +341,8 @@ public final class OpenIdProvider {
           metadata.get(METADATA_KEPT).texts("token_endpoint_auth_methods_supported");
       if (methods.isEmpty() || methods.contains("client_secret_basic")) {
         String pair = URLEncoder.encode(clientId, UTF_8) + ":" + URLEncoder.encode(secret, UTF_8);
-        // Okta takes a name in the form as a second credential. RFC 8628 has it in its own request.
+        // Okta treats a client id in the form as a second credential. RFC 8628 includes it in the
+        // device request.
         if (endpoint.equals(TOKEN_ENDPOINT)) {
           form.remove("client_id");
         }

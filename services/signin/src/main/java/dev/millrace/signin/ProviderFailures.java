@@ -6,8 +6,8 @@ import dev.millrace.base.Text;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 
-/// Describes why a directory or a provider gave no usable answer. Such a failure has the code
-/// CONFIGURATION, is meant for an administrator, and says nothing about a person.
+/// Builds the errors for a directory or provider that gave no usable response. Such an error has
+/// the code CONFIGURATION, is meant for an administrator, and says nothing about the user.
 final class ProviderFailures {
   private static final int REASON_CHARS = 300;
 

@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 
-/// Checked values of [SignInKey]s. Immutable. It holds secrets, so it has no text of its own.
+/// Validated values of [SignInKey]s. Immutable. It contains secrets, so it doesn't override
+/// `toString`.
 public final class SignInSettings {
   public static final SignInSettings DEFAULTS = new SignInSettings(Map.of());
   private static final int VALUE_CHARS = 32_000;
@@ -74,7 +75,8 @@ public final class SignInSettings {
     return text(key).lines().toList();
   }
 
-  /// Returns the trust in the authorities that a setting names, or nothing for the standard ones.
+  /// Returns a TLS context that trusts the CA certificates in a setting, or empty to use the
+  /// standard authorities.
   Optional<SSLContext> trust(SignInKey key) {
     return has(key) ? Optional.of(trustOf(text(key)).orElseThrow()) : Optional.empty();
   }

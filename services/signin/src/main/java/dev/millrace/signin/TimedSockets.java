@@ -5,8 +5,9 @@ import java.net.InetAddress;
 import java.net.Socket;
 import javax.net.SocketFactory;
 
-/// Makes sockets whose reads have a time limit from the start. The LDAP library sets its own only
-/// after the handshake of TLS, so a server that accepts and never answers would block it for ever.
+/// Creates sockets that have a read timeout from the start. The LDAP library sets its own timeout
+/// only after the TLS handshake, so a server that accepts a connection but never responds would
+/// block it forever.
 final class TimedSockets extends SocketFactory {
   private final SocketFactory sockets;
   private final int limitMillis;

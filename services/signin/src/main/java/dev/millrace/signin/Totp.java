@@ -21,9 +21,9 @@ public final class Totp {
 
   private Totp() {}
 
-  /// The step of a valid code. The clocks may differ by one step.
+  /// Verifies a code, and returns its time step if it is valid. The clocks may differ by one step.
   ///
-  /// @param usedStep the codes of this step and of earlier ones are refused
+  /// @param usedStep codes from this step and earlier ones are rejected
   public static OptionalLong verify(byte[] secret, String code, long nowMillis, long usedStep) {
     long step = nowMillis / STEP_MILLIS;
     return LongStream.rangeClosed(Math.max(step - 1, usedStep + 1), step + 1)
@@ -42,9 +42,9 @@ public final class Totp {
     return String.format(Locale.ROOT, "%06d", truncated % 1_000_000);
   }
 
-  /// What an app reads from a QR code.
+  /// Returns the URI that an authenticator app reads from a QR code.
   ///
-  /// @param account needs no percent-encoding
+  /// @param account must need no percent-encoding
   public static String uri(String account, byte[] secret) {
     return "otpauth://totp/Millrace:" + account + "?secret=" + base32(secret) + "&issuer=Millrace";
   }

@@ -28,15 +28,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Verifies the JSON web tokens of one issuer: signature, issuer, audience and time. Only
-/// public-key signatures count. Thread-safe.
+/// Verifies one issuer's JSON Web Tokens: their signature, issuer, audience and validity period.
+/// Only public-key signatures are accepted. Thread-safe.
 final class WebTokens {
   private static final int TOKEN_CHARS = 100_000;
 
   /// A key that the provider has withdrawn is accepted for at most this time.
   private static final Duration KEYS_KEPT = Duration.ofMinutes(5);
 
-  /// A token with an unknown key makes the keys be fetched again, but not more often than this.
+  /// A token with an unknown key causes the keys to be refetched, but at most this often.
   private static final Duration KEYS_KEPT_AT_LEAST = Duration.ofSeconds(5);
 
   private final Clock clock;
@@ -61,7 +61,7 @@ final class WebTokens {
     return keys.get(Duration.ZERO).size();
   }
 
-  /// The claims of a token.
+  /// Verifies a token and returns its claims.
   ///
   /// @throws MillraceException UNAUTHENTICATED
   Fields verify(String token, String issuer, Collection<String> audiences) {

@@ -50,17 +50,17 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Puts files of a snapshot back into the running store. It compares each with what the store has,
-/// so it can be repeated after an interruption. It deletes nothing, and gives back nothing that was
-/// erased. Used once, by one thread.
+/// Restores files from a snapshot into the running store. It compares each file with the store's
+/// current one, so it can be repeated after an interruption. It deletes nothing, and never restores
+/// erased files. Each instance is used once, by one thread.
 public final class FileRestore {
-  /// Files whose commits are under way while the next one is read.
+  /// The number of files whose commits may be in progress while the next file is read.
   private static final int MAX_COMMITS = 16;
 
-  /// An erasure may begin while files are put back.
+  /// How often to reread the list of erased files, because an erasure may start during the restore.
   private static final Duration ERASURES_READ_EVERY = Duration.ofSeconds(1);
 
-  /// The store that gets the files.
+  /// The store that receives the files.
   public record Store(
       Catalog catalog,
       ContentStore content,
@@ -87,7 +87,7 @@ public final class FileRestore {
   private final Choices choices;
   private final Optional<WriteForecast> forecast;
 
-  /// The trail of moves, if any file has ever left the selection.
+  /// The move history, present only if a file has ever been moved out of the selection.
   private final Optional<MoveTrail> moves;
 
   private final Semaphore commits = new Semaphore(MAX_COMMITS);
@@ -95,7 +95,7 @@ public final class FileRestore {
   private ErasedList erasedSince = ErasedList.EMPTY;
   private long erasuresReadNanos;
 
-  /// The bucket of the destination, once it exists.
+  /// The destination bucket, once it exists.
   private Optional<Bucket> bucket;
 
   private long doneBytes;
@@ -127,7 +127,8 @@ public final class FileRestore {
         Optional.of(new MoveTrail(store.catalog())).filter(it -> it.anyLeft(selection.from()));
   }
 
-  /// A file that can't be put back is named in the report. Other failures end the work.
+  /// Restores the files. A file that can't be restored is listed in the report, and any other
+  /// failure stops the restore.
   public BackupReport run() {
     if (request.versions() && replacesForGood()) {
       throw new MillraceException(
@@ -221,7 +222,7 @@ public final class FileRestore {
     return erasedSince.covers(version, writer.savedKeys());
   }
 
-  /// @param earlier oldest first
+  /// @param earlier the earlier versions to restore, oldest first
   private void restore(StoredVersion saved, List<StoredVersion> earlier) {
     KeyScope place = selection.placeOf(saved.key());
     if (place.path().isEmpty()) {
@@ -258,7 +259,8 @@ public final class FileRestore {
     return live.find(ObjectRef.current(place.bucket(), new ObjectKey(place.path())));
   }
 
-  /// A name that no other file has or had. A second run finds the copy of the first.
+  /// Returns a name next to `place` that no other file has or had. A second run finds the copy made
+  /// by the first.
   private KeyScope beside(KeyScope place, StoredVersion saved) {
     String path = KeyPaths.withSuffix(place.path(), " (from backup)");
     return IntStream.iterate(1, number -> number + 1)
@@ -276,8 +278,8 @@ public final class FileRestore {
     }
   }
 
-  /// @param present the file at `place`
-  /// @param movedTo the name under which the saved file lives
+  /// @param present the file currently at `place`
+  /// @param movedTo the current name of the saved file, if it has been moved
   private void restore(
       StoredVersion saved,
       List<StoredVersion> earlier,
@@ -294,7 +296,7 @@ public final class FileRestore {
       tally.add(Figure.UNCHANGED, 1);
       return;
     }
-    // A lost version is not worth keeping when its own bytes replace it.
+    // Overwriting a damaged version with its own content destroys nothing worth keeping.
     boolean destroys =
         replacesForGood()
             && history.stream()
@@ -354,7 +356,8 @@ public final class FileRestore {
     return stored.details().encryption().byCustomer();
   }
 
-  /// Reads a version of the store, whose catalog does not know of damage before a scrub.
+  /// Checks a stored version by reading it, because the catalog doesn't know about damage until a
+  /// scrub finds it.
   private boolean isIntact(StoredVersion version) {
     ObjectRef ref = ObjectRef.of(version);
     if (store.files().isLost(ref)) {
@@ -398,7 +401,8 @@ public final class FileRestore {
     return facts.apply(present).equals(facts.apply(saved));
   }
 
-  /// An earlier version that is damaged does not keep the others back.
+  /// Writes the versions of one file. A damaged earlier version doesn't prevent the others from
+  /// being restored.
   private void write(
       List<StoredVersion> versions, KeyScope place, Optional<String> presentEtag, Runnable done) {
     if (bucket.isEmpty()) {
@@ -451,7 +455,7 @@ public final class FileRestore {
     tally.add(Figure.SIZE_BYTES, ofOneFile.stream().mapToLong(StoredVersion::sizeBytes).sum());
   }
 
-  /// Notes a failure that concerns only this version.
+  /// Runs some work, and adds a failure to the report if it concerns only this version.
   private void guarded(StoredVersion version, Runnable work) {
     try {
       work.run();

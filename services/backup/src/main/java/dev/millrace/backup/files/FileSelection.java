@@ -11,12 +11,12 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.catalog.RecordChange;
 import java.util.List;
 
-/// Which files of a snapshot are put back, and where.
+/// The files to restore from a snapshot, and their destination.
 ///
-/// @param scopes the files and folders that are meant. All are in `from`
+/// @param scopes the selected files and folders, all of which are within `from`
 public record FileSelection(KeyScope from, List<KeyScope> scopes, KeyScope to) {
 
-  /// The record of a task holds its request, and later its report too.
+  /// Limits the request's size, because a task's record holds the request and later the report too.
   private static final int MAX_REQUEST_BYTES = RecordChange.VALUE_BYTES / 2;
 
   /// Checks a request.
@@ -58,14 +58,14 @@ public record FileSelection(KeyScope from, List<KeyScope> scopes, KeyScope to) {
         to);
   }
 
-  /// Reads `BUCKET/PATH`.
+  /// Parses `BUCKET/PATH`.
   static KeyScope place(String text) {
     String[] parts = text.split("/", 2);
     return new KeyScope(new BucketName(parts[0]), parts.length == 2 ? parts[1] : "");
   }
 
-  /// The place of a key of the snapshot in the store. It is the whole bucket for the marker of a
-  /// folder that goes to the top of a bucket.
+  /// Returns the destination in the store for a key in the snapshot. The marker of a folder that is
+  /// restored to the root of a bucket maps to the whole bucket.
   KeyScope placeOf(ObjectKey key) {
     return KeyScope.of(from.bucket(), key).moved(from, to);
   }

@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// One page of a folder of a snapshot. It passes over large subfolders without reading them.
+/// Lists one page of a folder in a snapshot. It skips over large subfolders without reading them.
 public final class FolderListing {
   private static final int PAGE_ENTRIES = 200;
 
-  /// After this many rows of one subfolder, a search for its end is cheaper than reading on.
+  /// After this many rows of one subfolder, seeking to its end is cheaper than reading on.
   private static final int MAX_PASSED_ROWS = 4096;
 
   private final SnapshotFiles files;
@@ -30,7 +30,7 @@ public final class FolderListing {
   private final List<String> failures = new ArrayList<>();
   private final List<SnapshotEntry> entries = new ArrayList<>();
 
-  /// The last name that was listed, also on an earlier page.
+  /// The last name that was listed, possibly on an earlier page.
   private String previous;
 
   private int passedRows;
@@ -41,10 +41,10 @@ public final class FolderListing {
     this.previous = after;
   }
 
-  /// Leaves out what the marks of erasures cover. It does not trace them as [FileRestore] does,
-  /// because that takes the whole catalog of the snapshot.
+  /// Lists a folder, omitting the files that erasure marks cover. Unlike [FileRestore], it doesn't
+  /// trace their copies and results, because that needs the snapshot's whole catalog.
   ///
-  /// @param ofStore the erasures of the running store, which the target may not know yet
+  /// @param ofStore the running store's erasures, which the target may not know about yet
   public static SnapshotFolder read(
       SnapshotFiles files, OfSnapshotFolder request, ErasedList ofStore) {
     ErasedList marks = files.erasures().plus(ofStore);
@@ -96,7 +96,7 @@ public final class FolderListing {
         }
         failures.add(String.valueOf(e.getMessage()));
       }
-      // The digit 0 is the character after the slash.
+      // Skip the subfolder: `0` is the character that sorts directly after `/`.
       from = previous.replaceFirst("/\\z", "0");
     } while (isInLargeSubfolder());
   }

@@ -20,8 +20,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Puts back the expired records of the jobs that made restored results, and of the jobs before
-/// them. Only these records know a result's inputs. Used once, by one thread.
+/// Restores the expired records of the jobs that produced restored results, and of the jobs that
+/// those depend on. Only these records identify a result's inputs. Each instance is used once, by
+/// one thread.
 final class JobRestore {
   private final Catalog catalog;
   private final SnapshotFiles files;
@@ -36,8 +37,9 @@ final class JobRestore {
     version.stored().producer().ifPresent(wanted::add);
   }
 
-  /// Call it after the versions are committed, because they keep the records from expiring again.
-  /// It reads the snapshot's general rows once for each step of the longest chain of jobs.
+  /// Restores the job records. Call it after the versions are committed, because they keep the
+  /// records from expiring again. It reads the snapshot's general rows once per step in the longest
+  /// chain of jobs.
   void run(Consumer<String> notes) {
     Set<JobId> seen = new HashSet<>();
     long lost = 0;
@@ -65,7 +67,8 @@ final class JobRestore {
     }
   }
 
-  /// An interrupted run may have restored a job without those before it.
+  /// Returns whether a job's record exists, and queues the jobs that it depends on. An interrupted
+  /// run may have restored a job without those.
   private boolean exists(JobId id) {
     Optional<Job> job = new Versions(catalog).job(id);
     job.flatMap(Job::reusedFrom).ifPresent(wanted::add);
@@ -83,7 +86,8 @@ final class JobRestore {
     addProducers(sources);
   }
 
-  /// Its messages stay out, because they may quote an input that was erased since.
+  /// Restores a job record without its messages, which may quote an input that has since been
+  /// erased.
   private void restore(Job job) {
     Job ended =
         job.state() == JobState.SUCCEEDED

@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What a [FileRestore] has done. Thread-safe.
+/// Collects the counts, notes and failures for the report of a [FileRestore]. Thread-safe.
 final class RestoreTally {
-  /// The most characters of the notes, and also of the failures. A report must fit into one record
-  /// of the catalog.
+  /// The character limit for the notes, and separately for the failures. A report must fit into one
+  /// catalog record.
   private static final int MAX_CHARS = 16_000;
 
   /// The figures of the report.
@@ -32,7 +32,7 @@ final class RestoreTally {
     }
   }
 
-  /// The first lines, and the number of the others.
+  /// Keeps the first lines up to the limit, and counts the rest.
   private static final class Lines {
     private final List<String> kept = new ArrayList<>();
     private long chars;
@@ -79,7 +79,8 @@ final class RestoreTally {
     failures.add(line);
   }
 
-  /// @param storable whether a report may have a plan. Otherwise its notes have the warnings
+  /// @param storable whether the report may include a plan. If not, the plan's warnings are added
+  ///   to the notes
   synchronized BackupReport report(String snapshot, ChangePlan plan, boolean storable) {
     if (!storable) {
       plan.warnings().forEach(item -> note(item.text()));

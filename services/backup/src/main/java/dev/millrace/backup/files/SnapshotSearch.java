@@ -33,7 +33,7 @@ final class SnapshotSearch {
   private final List<SnapshotEntry> entries = new ArrayList<>();
   private final Set<String> failures = new LinkedHashSet<>();
 
-  /// The last path below `base` that was compared, also for an earlier page.
+  /// The last path below `base` that was compared, possibly for an earlier page.
   private String previous;
 
   private int keys;

@@ -21,21 +21,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 
-/// Writes versions of a snapshot into the running store.
+/// Writes versions from a snapshot into the running store.
 ///
-/// A version keeps its data key and its ETag, and is noted as a copy. So an erasure takes the two
-/// for one file, and a repeated restore recognises it. Its lock and its ACL are left out, because
-/// they may have been lifted since.
+/// A version keeps its data key and ETag, and is recorded as a copy. An erasure therefore treats it
+/// and the original as one file, and a repeated restore recognises it. Its object lock and ACL are
+/// omitted, because they may have been removed since the backup.
 ///
-/// @param format11 whether that format is in force
+/// @param format11 whether feature format 11 is active
 record VersionWriter(
     FileRestore.Store store, SnapshotFiles files, MasterKeys savedKeys, boolean format11) {
 
-  /// Reads a version, and returns what makes it durable and commits it. Call that exactly once,
-  /// from any thread.
+  /// Copies a version's data, and returns an action that makes it durable and commits it. Run that
+  /// action exactly once, from any thread.
   ///
-  /// @param replaced the ETag of the current version; absent when there must be none
-  /// @param progress gets the length of each write, and may throw
+  /// @param replaced the expected ETag of the current version; empty if there must be none
+  /// @param progress receives the length of each write, and may throw
   Runnable write(
       StoredVersion saved, KeyScope place, Optional<String> replaced, IntConsumer progress) {
     Stored old = saved.stored();

@@ -14,10 +14,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/// The recovery key of a target: 256 random bits, from which the key of each file is derived.
+/// The recovery key of a target: 256 random bits, from which each file's key is derived.
 ///
-/// Its text is the key and 24 bits of its CRC32C in Crockford's base 32. So it can be copied by
-/// hand, and a typing error is distinguished from the key of another target.
+/// Its text form is the key plus 24 bits of its CRC32C, in Crockford's Base32. It can therefore be
+/// copied by hand, and a typo can be distinguished from the key of another target.
 public final class BackupKey {
 
   private static final String DIGITS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
@@ -64,7 +64,7 @@ public final class BackupKey {
     return key;
   }
 
-  /// The key for a person.
+  /// Returns the key in the text form that is shown to users.
   public String text() {
     byte[] raw = key.reveal().toArray();
     CRC32C check = new CRC32C();
@@ -86,7 +86,7 @@ public final class BackupKey {
     return keys.wrap(key);
   }
 
-  /// Encrypts a value under a new salt, which comes first in the result.
+  /// Encrypts a value with a new salt, which is stored at the start of the result.
   public byte[] seal(String name, byte[] plain) {
     Id128 salt = Ids.random();
     ByteBuffer sealed =
@@ -95,7 +95,8 @@ public final class BackupKey {
     return sealed.array();
   }
 
-  /// Opens the result of [#seal]; absent for another key, another name, or changed bytes.
+  /// Decrypts the result of [#seal]. Returns empty if the key or the name is different, or if the
+  /// data was modified.
   public Optional<byte[]> open(String name, byte[] sealed) {
     return sealed.length < Ids.BYTES
         ? Optional.empty()

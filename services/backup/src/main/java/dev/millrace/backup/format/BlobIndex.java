@@ -15,10 +15,11 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Where each blob of a repository is. It is built from the target for each task, so a pack that
-/// has gone is noticed, and the packs of an interrupted run are found. A blob has several places
-/// after an interrupted prune, or when it was copied again. The heap holds only three bits for each
-/// place. Several threads may read and verify at once; one thread does all else.
+/// Maps each blob in a repository to its locations in packs. The index is rebuilt from the target
+/// for each task, which detects missing packs and finds the packs of an interrupted run. A blob has
+/// several locations (*places*) after an interrupted prune, or if it was copied again. The heap
+/// holds only three bits per place. Several threads may read and verify concurrently, but
+/// everything else must be done by one thread.
 public final class BlobIndex implements AutoCloseable {
 
   // The fields of a place.
@@ -37,15 +38,15 @@ public final class BlobIndex implements AutoCloseable {
   private final PackList packs;
   private final IdTable places;
 
-  // By the first place of a blob.
+  // Indexed by the slot of a blob's first place.
   private final BitSet needed = new BitSet();
   private final BitSet ofCatalog = new BitSet();
 
-  /// The places that have failed to give their blob.
+  /// The places from which a blob couldn't be read.
   @GuardedBy("this")
   private final BitSet failed = new BitSet();
 
-  /// The packs of these places.
+  /// The packs that contain a failed place.
   @GuardedBy("this")
   private final BitSet failedPacks = new BitSet();
 
@@ -58,8 +59,8 @@ public final class BlobIndex implements AutoCloseable {
   /// Lists the packs, and reads the index files.
   ///
   /// @param scratch a folder for temporary files
-  /// @param heartbeat runs for each pack, and may throw to end the work
-  /// @param unindexed gets the packs that no index file has
+  /// @param heartbeat called for each pack, and may throw to stop the work
+  /// @param unindexed receives the packs that aren't in any index file
   public static BlobIndex load(
       Repository repository, Path scratch, Runnable heartbeat, Consumer<Pack> unindexed) {
     var packs = new PackList(repository, scratch, heartbeat);
@@ -108,7 +109,7 @@ public final class BlobIndex implements AutoCloseable {
     return slot != IdTable.ABSENT;
   }
 
-  /// Whether a blob is in a pack of which no place has failed.
+  /// Returns whether a blob is in a pack that has had no failed reads.
   public synchronized boolean hasInSoundPack(Id128 blob) {
     int slot = places.find(blob);
     while (slot != IdTable.ABSENT && failedPacks.get(places.get(slot, PACK))) {
@@ -117,13 +118,13 @@ public final class BlobIndex implements AutoCloseable {
     return slot != IdTable.ABSENT;
   }
 
-  /// The size of a blob; 0 when it is not there.
+  /// Returns the encrypted size of a blob, or 0 if it doesn't exist.
   public int sealedBytes(Id128 blob) {
     int slot = places.find(blob);
     return slot == IdTable.ABSENT ? 0 : places.get(slot, SEALED_BYTES);
   }
 
-  /// Groups blobs by their packs. Those that are not there are left out.
+  /// Groups blobs by pack, omitting those that don't exist.
   public List<Selection> locate(List<Id128> ids) {
     int[] slots =
         ids.stream().mapToInt(places::find).filter(slot -> slot != IdTable.ABSENT).toArray();
@@ -152,7 +153,8 @@ public final class BlobIndex implements AutoCloseable {
     return IntStream.iterate(places.find(blob), slot -> slot != IdTable.ABSENT, places::next);
   }
 
-  /// Reads blobs, from their other places where that is needed. Returns how many it can't give.
+  /// Reads blobs, falling back to their other places if necessary. Returns the number that couldn't
+  /// be read.
   public int read(PackReader reader, Selection wanted, PackReader.Sink sink) {
     List<Pack.Blob> bad = reader.read(wanted, sink);
     fail(wanted.pack(), bad);
@@ -193,9 +195,9 @@ public final class BlobIndex implements AutoCloseable {
     }
   }
 
-  /// Marks a blob as needed, if it is there. Returns false when it was marked before.
+  /// Marks a blob as needed, if it exists. Returns false if it was already marked.
   ///
-  /// @param catalog whether it is a row or a page
+  /// @param catalog whether the blob is a catalog row or a page, as opposed to a chunk
   public boolean markNeeded(Id128 blob, boolean catalog) {
     int slot = places.find(blob);
     if (slot == IdTable.ABSENT) {
@@ -217,7 +219,7 @@ public final class BlobIndex implements AutoCloseable {
     return slot != IdTable.ABSENT && ofCatalog.get(slot);
   }
 
-  /// The other packs that have one of the marked blobs of a pack.
+  /// Returns the other packs that also contain one of this pack's needed blobs.
   public Set<Id128> packsSharingWith(Pack pack) {
     Set<Id128> others = new HashSet<>();
     for (Pack.Blob blob : pack.blobs()) {
@@ -230,8 +232,8 @@ public final class BlobIndex implements AutoCloseable {
     return others;
   }
 
-  /// The marked blobs for which a pack must stay. Of several places, one that has not failed
-  /// counts. When all have failed, all count.
+  /// Returns the needed blobs for which a pack must be kept. If a blob has several places, only one
+  /// that hasn't failed counts. If all have failed, all count.
   public synchronized Selection neededOf(Pack pack) {
     int packSlot = packs.slot(pack.id());
     return new Selection(
@@ -256,7 +258,8 @@ public final class BlobIndex implements AutoCloseable {
     return best == IdTable.ABSENT || best == packSlot;
   }
 
-  /// A pack with a second copy comes first. The order must not change while packs are deleted.
+  /// Ranks the packs that could keep a blob, preferring one with a second copy. The order must not
+  /// change while packs are being deleted.
   private long rank(int packSlot) {
     return packSlot + (packs.isStoredTwice(packs.id(packSlot)) ? 0 : 1L << Integer.SIZE);
   }

@@ -55,7 +55,7 @@ public final class Blobs {
     return SealedChunk.sealedLength(chunk.plainBytes()) + chunk.recovery().length() + Integer.BYTES;
   }
 
-  /// Completes the blob of a chunk whose frames are at its beginning.
+  /// Appends the trailer to a chunk's blob, whose frames are already at the start of the array.
   public static void complete(ChunkInfo chunk, byte[] blob) {
     ByteBuffer.wrap(blob)
         .position(SealedChunk.sealedLength(chunk.plainBytes()))
@@ -63,7 +63,7 @@ public final class Blobs {
         .putInt(chunk.plainBytes());
   }
 
-  /// The chunk in a blob, whose array it shares.
+  /// Returns the chunk stored in a blob. The chunk shares the blob's array.
   public static SealedChunk chunk(Id128 id, byte[] blob, int length) {
     int plainBytes = ByteBuffer.wrap(blob).getInt(length - Integer.BYTES);
     int sealedBytes = SealedChunk.sealedLength(plainBytes);

@@ -6,17 +6,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// What the last task has found in a target. The next task reads these files again, so the note
-/// never decides that a file is damaged.
+/// A file in the target that records the damage that the last task found. The next task reads the
+/// listed files again, so the note alone never decides that a file is damaged.
 ///
-/// @param snapshots for each snapshot that has lost parts in the target, how many it lacks
+/// @param snapshots the number of missing parts in each damaged snapshot
 public record DamageNote(List<String> files, Map<String, Long> snapshots) {
 
   public static final DamageNote EMPTY = new DamageNote(List.of(), Map.of());
 
   static final String FILE = "millrace-damage";
 
-  /// Reads the note; absent when there is one that can't be read.
+  /// Reads the note. Returns an empty note if there is none, and an empty `Optional` if it exists
+  /// but can't be read.
   public static Optional<DamageNote> find(Repository repository) {
     Optional<DamageNote> note =
         repository.read(FILE).map(json -> RecordJson.read(json, DamageNote.class));
@@ -25,7 +26,8 @@ public record DamageNote(List<String> files, Map<String, Long> snapshots) {
     return note.isPresent() || unreadable || repository.has(FILE) ? note : Optional.of(EMPTY);
   }
 
-  /// Whether the note has all damage that was met. A reader may lack the right to write it.
+  /// Returns whether the note lists all the damage found so far. A reader may not have permission
+  /// to write it.
   public static boolean hasAll(Repository repository) {
     return find(repository)
         .filter(note -> Set.copyOf(note.files).containsAll(repository.damage().keySet()))

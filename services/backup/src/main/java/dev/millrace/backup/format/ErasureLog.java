@@ -11,16 +11,16 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Optional;
 
-/// What a repository knows to be erased. An erasure holds for every snapshot, unless that snapshot
-/// was made afterwards by a store that did not have it.
+/// The list of erasures that is stored in a repository. An erasure applies to every snapshot,
+/// except those created later by a store that didn't know about it.
 public final class ErasureLog {
 
   public static final String FILE = "millrace-erased";
 
   private ErasureLog() {}
 
-  /// Adds the erasures of the store, and returns those that only the target has, as
-  /// [Snapshot#foreignErasures].
+  /// Adds the store's erasures to the log. Returns the erasures that only the target has, in the
+  /// form of [Snapshot#foreignErasures].
   public static Optional<String> extend(Repository repository, ErasedList ofStore) {
     Optional<ErasedList> stored = find(repository);
     ErasedList known = stored.orElseGet(() -> foreignOfNewest(repository));
@@ -33,7 +33,7 @@ public final class ErasureLog {
         : Optional.of(Base64.getEncoder().encodeToString(bytes(foreign)));
   }
 
-  /// Reads the file; absent when it is lost or unreadable.
+  /// Reads the log, or returns empty if it is missing or unreadable.
   public static Optional<ErasedList> find(Repository repository) {
     return repository.read(FILE).map(ErasureLog::parse);
   }
@@ -47,13 +47,15 @@ public final class ErasureLog {
     return found;
   }
 
-  /// The erasures that hold for a snapshot. The newest snapshot stands in for a file that is lost.
+  /// Returns the erasures that apply to a snapshot. If the log is lost, they are taken from the
+  /// newest snapshot.
   public static ErasedList read(BlobIndex index, Snapshot snapshot) {
     return inForce(index.repository()).orElseGet(() -> ofNewest(index)).since(foreign(snapshot));
   }
 
-  /// In a bucket with object lock, the oldest version of the file that is still locked counts. A
-  /// store can't remove that version, so it can't empty the snapshots before their locks end.
+  /// Returns the erasures in effect. In a bucket with object lock, that is the oldest version of
+  /// the log that is still locked. A store can't remove that version, so it can't empty the
+  /// snapshots before their locks expire.
   static Optional<ErasedList> inForce(Repository repository) {
     return repository
         .target()
@@ -62,7 +64,7 @@ public final class ErasureLog {
         .or(() -> find(repository));
   }
 
-  /// Says until when erasures wait for the end of a lock, if any do.
+  /// Returns a message that says until when object lock delays erasures, if it delays any.
   public static Optional<String> waiting(Repository repository) {
     return repository
         .target()

@@ -15,16 +15,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.stream.IntStream;
 
-/// A hash table from ids to a few numbers, outside the heap. An id may have several slots. A large
-/// one is in a mapped file, so the kernel decides how much of it is in memory. Several threads may
-/// read it while none changes it.
+/// An off-heap hash table that maps ids to three integers. An id may have several slots. A large
+/// table is kept in a memory-mapped file, so the kernel decides how much of it stays in memory.
+/// Several threads may read it as long as none modifies it.
 ///
 /// ```
 /// a slot: | id 16 | 1 when it is used: 4 | three fields: 3 × 4 |
 /// ```
 final class IdTable implements AutoCloseable {
 
-  /// What [#find] returns for an id that is not there.
+  /// The value that [#find] returns for an id that isn't in the table.
   static final int ABSENT = -1;
 
   private static final long SLOT_BYTES = 32;
@@ -59,7 +59,8 @@ final class IdTable implements AutoCloseable {
             StandardOpenOption.READ,
             StandardOpenOption.WRITE,
             StandardOpenOption.DELETE_ON_CLOSE)) {
-      // A hole could find the disk full later, in the middle of a memory access.
+      // Allocate the whole file now. With a sparse file, the disk could fill up later, in the
+      // middle of a memory access.
       ByteBuffer zeros = ByteBuffer.allocate(256 << 10);
       for (long written = 0; written < bytes; ) {
         written += file.write(zeros.clear());
@@ -74,7 +75,7 @@ final class IdTable implements AutoCloseable {
     }
   }
 
-  /// The first slot of an id, or [#ABSENT]. Slots change when an id is added.
+  /// Returns an id's first slot, or [#ABSENT]. Slot numbers can change when an id is added.
   int find(Id128 id) {
     return probe(home(id), id.high(), id.low());
   }

@@ -24,7 +24,7 @@ public final class Ids {
     return get(ByteBuffer.wrap(Digests.sha256().digest(blob)));
   }
 
-  /// A chunk never changes, so its blob has its id.
+  /// Returns the blob id for a chunk. Chunks are immutable, so the chunk id itself is used.
   public static Id128 ofChunk(ChunkId chunk) {
     return new Id128(chunk.volumeNumber(), chunk.local());
   }

@@ -3,8 +3,8 @@ package dev.millrace.backup.format;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.ByteArrayOutputStream;
 
-/// Writes index files. Each has the tables of contents of some packs, so that a reader need not
-/// open every pack. Thread-safe.
+/// Writes index files. Each contains the tables of contents of several packs, so that a reader
+/// doesn't have to open every pack. Thread-safe.
 public final class IndexWriter {
 
   static final String FOLDER = "index";

@@ -3,11 +3,11 @@ package dev.millrace.backup.format;
 import java.util.List;
 import java.util.Optional;
 
-/// The document that marks a target.
+/// The document that identifies a location as a backup target, and names its owner.
 ///
-/// @param owner changes when a store takes the target over
-/// @param disk its name among disks that take turns at one path; absent for the first
-/// @param earlierKeys the replaced recovery keys under which some files may still be encrypted
+/// @param owner changes when a store takes over the target
+/// @param disk the disk's name, if several disks are rotated at one path; empty for the first disk
+/// @param earlierKeys the replaced recovery keys with which some files may still be encrypted
 public record Marker(String owner, Optional<String> disk, List<String> earlierKeys) {
 
   /// The name of a disk that was given none.
@@ -17,7 +17,7 @@ public record Marker(String owner, Optional<String> disk, List<String> earlierKe
     return disk.orElse(FIRST_DISK);
   }
 
-  /// Leaves the keys out.
+  /// Omits the keys, which are secret.
   @Override
   public String toString() {
     return "Marker[" + diskName() + "]";

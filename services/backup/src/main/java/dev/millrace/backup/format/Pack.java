@@ -21,7 +21,7 @@ public record Pack(Id128 id, List<Blob> blobs) {
 
   private static final Pattern FILE = Pattern.compile(FOLDER + "/([0-9a-f]{2})/\\1[0-9a-f]{30}");
 
-  /// The place of a blob in its pack.
+  /// The location of a blob within its pack.
   public record Blob(Id128 id, int offset, int sealedBytes) {
     int end() {
       return offset + sealedBytes;
@@ -33,14 +33,14 @@ public record Pack(Id128 id, List<Blob> blobs) {
     return FOLDER + "/" + name.substring(0, 2) + "/" + name;
   }
 
-  /// The id in the name of a file; absent when that is not a pack.
+  /// Extracts the pack id from a file name, or returns empty if the file isn't a pack.
   public static Optional<Id128> idOf(String file) {
     return FILE.matcher(file).matches()
         ? Optional.of(Id128.parse(file.substring(file.length() - Id128.TEXT_LENGTH)))
         : Optional.empty();
   }
 
-  /// The size of a pack with this many blobs, of this many encrypted bytes together.
+  /// Returns the file size of a pack with this many blobs and this total of encrypted bytes.
   static int fileBytes(int blobs, int sealedBytes) {
     return Parity.fileBytes(
         sealedBytes + SegmentCipher.sealedLength((blobs + 1) * ENTRY_BYTES) + Integer.BYTES);

@@ -9,14 +9,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/// The bytes of one copy of a pack, or a range of them, in a buffer that is used again. Not
-/// thread-safe.
+/// A reusable buffer that holds one copy of a pack, or a range of it. Not thread-safe.
 final class PackFile {
 
   /// The unit in which a disk loses data.
   private static final int SECTOR_BYTES = 4 << 10;
 
-  /// Each failed read may wait for a time-out. Finding one bad sector takes a dozen.
+  /// Limits the failed reads, each of which may wait for a timeout. Locating one bad sector takes
+  /// about a dozen.
   private static final int MAX_FAILED_READS = 48;
 
   private final Repository repository;
@@ -42,9 +42,9 @@ final class PackFile {
     return repository.tryRead(file, offset, sealed, length).orElse(-1) == length;
   }
 
-  /// Reads a whole file, and corrects it by its parity. What it lacks becomes zeros.
+  /// Reads a whole file, and corrects it using its parity. Missing parts are filled with zeros.
   ///
-  /// @return absent when there is no such file
+  /// @return empty if the file doesn't exist
   Optional<Integrity> load(String file, int fileBytes) {
     sealed = atLeast(sealed, fileBytes);
     start = 0;
@@ -52,7 +52,7 @@ final class PackFile {
     if (count.orElse(-1) == fileBytes) {
       return Optional.of(Parity.correct(sealed, fileBytes));
     }
-    // A target that is away says nothing about one file.
+    // If the whole target is unavailable, don't report this file as damaged.
     if (repository.marker().isEmpty() && !repository.exists()) {
       throw repository.target().absent();
     }
@@ -87,7 +87,7 @@ final class PackFile {
     }
   }
 
-  /// Opens blobs from what was read, and returns those that are damaged.
+  /// Decrypts blobs from the buffer, and returns those that are damaged.
   List<Pack.Blob> open(List<Pack.Blob> blobs, PackReader.Sink sink) {
     List<Pack.Blob> bad = new ArrayList<>();
     for (Pack.Blob blob : blobs) {
@@ -117,7 +117,7 @@ final class PackFile {
     plain = atLeast(plain, sealedBytes);
     for (int i = 0; i < ciphers.size(); i++) {
       if (ciphers.get(i).open(sealed, offset - start, sealedBytes, offset, plain)) {
-        // One key opens all blobs of a file.
+        // All blobs in a file use the same key, so try this one first next time.
         Collections.swap(ciphers, 0, i);
         return true;
       }

@@ -13,17 +13,18 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/// The packs and the index files of a repository, as its listings gave them. Several threads may
-/// read it.
+/// The packs and index files of a repository, according to its listings. Several threads may read
+/// it.
 public final class PackList implements AutoCloseable {
 
   private static final Pattern INDEX_FILE = Pattern.compile(IndexWriter.FOLDER + "/[0-9a-f]{32}");
 
-  // The fields of a pack: the sizes of its two copies plus one, so 0 for one that is not there.
+  // The fields of a pack: the size of each copy plus one, so that 0 means that the copy doesn't
+  // exist.
   private static final int FIRST = 0;
   private static final int SECOND = 1;
 
-  /// The size that its table of contents gives; 0 while that is not known.
+  /// The pack's size according to its table of contents, or 0 while that is unknown.
   private static final int EXPECTED = 2;
 
   private final Repository repository;
@@ -63,7 +64,8 @@ public final class PackList implements AutoCloseable {
         });
   }
 
-  /// Notes the true size of a pack, and reports a copy that has another one. Returns its slot.
+  /// Records a pack's correct size, and reports any copy with a different size as damaged. Returns
+  /// the pack's slot.
   int expect(Pack pack) {
     int slot = packs.find(pack.id());
     packs.set(slot, EXPECTED, pack.fileBytes());
@@ -79,12 +81,12 @@ public final class PackList implements AutoCloseable {
     return slot;
   }
 
-  /// Gives the table of each pack once. It reads the index files again.
+  /// Calls `action` once with each pack's table of contents. This reads the index files again.
   public void forEach(Consumer<Pack> action) {
     visit(action, action);
   }
 
-  /// @param unindexed gets the packs that no index file has
+  /// @param unindexed receives the packs that aren't in any index file
   void visit(Consumer<Pack> indexed, Consumer<Pack> unindexed) {
     var seen = (BitSet) deleted.clone();
     forEachIndexed(pack -> {
@@ -104,7 +106,7 @@ public final class PackList implements AutoCloseable {
         });
   }
 
-  /// Gives the packs that an index file has, and the listing has not.
+  /// Calls `action` for each pack that is in an index file but missing from the listing.
   public void forEachMissing(Consumer<Pack> action) {
     Set<Id128> seen = new HashSet<>();
     forEachIndexed(pack -> {
@@ -137,7 +139,7 @@ public final class PackList implements AutoCloseable {
     return Set.copyOf(indexFiles.keySet());
   }
 
-  /// About how many blobs the index files name.
+  /// Estimates the number of blobs in the index files.
   long expectedBlobs() {
     return indexFiles.values().stream().mapToLong(size -> size / Pack.ENTRY_BYTES).sum();
   }

@@ -17,7 +17,7 @@ public final class PackReader {
   /// Blobs that are closer together are fetched by one read.
   private static final int GAP_BYTES = 256 << 10;
 
-  /// Takes a blob. The array is used again for the next one.
+  /// Receives a blob. The array is reused for the next blob.
   public interface Sink {
     void accept(Id128 id, byte[] blob, int length);
   }
@@ -30,7 +30,7 @@ public final class PackReader {
     this.file = new PackFile(repository);
   }
 
-  /// Reads some blobs of a pack, and returns those that it can't give.
+  /// Reads some blobs from a pack, and returns those that couldn't be read.
   List<Pack.Blob> read(BlobIndex.Selection wanted, Sink sink) {
     String name = Pack.file(wanted.pack());
     file.use(wanted.pack());
@@ -49,9 +49,9 @@ public final class PackReader {
     return bad.isEmpty() ? bad : readWhole(name, wanted.fileBytes(), bad, false, sink);
   }
 
-  /// Reads and authenticates every byte of a pack, and returns the blobs that it can't give.
+  /// Reads and authenticates every byte of a pack, and returns the blobs that couldn't be read.
   ///
-  /// @param twice whether it has a second copy
+  /// @param twice whether the pack has a second copy
   List<Pack.Blob> verify(Pack pack, boolean twice) {
     String name = Pack.file(pack.id());
     file.use(pack.id());
@@ -59,7 +59,7 @@ public final class PackReader {
     return readWhole(name, pack.fileBytes(), pack.blobs(), twice, (_, _, _) -> {});
   }
 
-  /// @param both whether the second copy is read even when the first gives all
+  /// @param both whether to read the second copy even if the first is complete
   private List<Pack.Blob> readWhole(
       String name, int fileBytes, List<Pack.Blob> blobs, boolean both, Sink sink) {
     List<Pack.Blob> bad = blobs;
@@ -91,10 +91,10 @@ public final class PackReader {
     return bad;
   }
 
-  /// Writes a pack again under the newest key, unless one of its blobs can't be read. A blob keeps
-  /// its place and its bytes, so no nonce gets a second plaintext.
+  /// Rewrites a pack with the newest key, unless one of its blobs can't be read. Each blob keeps
+  /// its offset and content, so no nonce is ever used for a different plaintext.
   ///
-  /// @param twice whether it gets a second copy
+  /// @param twice whether to write a second copy
   public void rewrite(Pack pack, boolean twice) {
     byte[] bytes = new byte[pack.fileBytes()];
     SegmentCipher cipher = repository.key().packCipher(pack.id());

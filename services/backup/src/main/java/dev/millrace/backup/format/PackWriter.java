@@ -40,7 +40,7 @@ public final class PackWriter {
     return new PackWriter(repository, index, false);
   }
 
-  /// A writer of rows and pages, whose packs are stored twice.
+  /// Creates a writer for catalog rows and pages, whose packs are stored twice.
   public static PackWriter ofCatalog(Repository repository, IndexWriter index) {
     return new PackWriter(repository, index, true);
   }
@@ -61,7 +61,7 @@ public final class PackWriter {
     used += sealedBytes;
   }
 
-  /// Writes the pack that was begun, if there is one.
+  /// Writes the current pack, unless it is empty.
   public void flush() {
     if (blobs.isEmpty()) {
       return;

@@ -17,9 +17,10 @@ import java.util.stream.Stream;
 /// Reads the pages of a snapshot, and the rows that they list. Not thread-safe.
 public final class PageReader {
 
-  /// The rows of a page, in their order.
+  /// The rows of a page, in order.
   ///
-  /// @param gaps the indices before which rows are lost; the last index plus one for the end
+  /// @param gaps the indices in `rows` before which rows are missing. A gap at the end has the last
+  ///   index plus one
   public record Rows(List<CatalogRow> rows, Set<Integer> gaps) {
     public boolean complete() {
       return gaps.isEmpty();
@@ -34,7 +35,7 @@ public final class PageReader {
     this.packs = new PackReader(index.repository());
   }
 
-  /// The ids in a page; absent when it is lost.
+  /// Returns the ids in a page, or empty if the page is lost.
   public Optional<List<Id128>> ids(String page) {
     List<Id128> ids = new ArrayList<>();
     read(
@@ -76,7 +77,7 @@ public final class PageReader {
     return snapshot.general().stream().flatMap(page -> rows(page).rows().stream());
   }
 
-  /// The general records among them.
+  /// Streams the readable general records of a snapshot.
   public Stream<StoredRecord> records(Snapshot snapshot) {
     return general(snapshot).flatMap(row -> row.record().stream());
   }

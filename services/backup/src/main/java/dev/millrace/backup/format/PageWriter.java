@@ -7,8 +7,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 
-/// Cuts a list of ids into pages, which are blobs too. An id itself decides whether a page ends
-/// with it, so a change in one part of a list leaves the other pages as they are. Not thread-safe.
+/// Splits a list of ids into pages, which are themselves blobs. Page boundaries depend only on the
+/// id at the boundary, so a change in one part of a list leaves the other pages unchanged. Not
+/// thread-safe.
 public final class PageWriter {
 
   private static final int USUAL_IDS = 1024;
@@ -18,9 +19,9 @@ public final class PageWriter {
   private final ByteBuffer page = ByteBuffer.allocate(MAX_IDS * Ids.BYTES);
   private final List<String> pages = new ArrayList<>();
 
-  /// Begins a list.
+  /// Starts a list.
   ///
-  /// @param store keeps a page, and returns its id
+  /// @param store stores a page and returns its id
   public PageWriter(Function<byte[], Id128> store) {
     this.store = store;
   }

@@ -36,7 +36,7 @@ final class Parity {
     return length;
   }
 
-  /// The length of the payload of a file that [#correct] has not found lost.
+  /// Returns the payload length of a file that [#correct] found intact or was able to correct.
   static int payloadBytes(byte[] file, int length) {
     return ByteBuffer.wrap(file).getInt(BLOCKS * blockBytes(length) - Integer.BYTES);
   }
@@ -86,7 +86,7 @@ final class Parity {
       Arrays.fill(sum, (byte) 0);
       for (int other = 0; other <= BLOCKS; other++) {
         if (other != index) {
-          // The compiler uses vector instructions only for arrays that have the same index.
+          // The JIT compiler vectorises the XOR only if both arrays use the same index.
           System.arraycopy(file, other * block + from, part, 0, length);
           xor(sum, part, length);
         }

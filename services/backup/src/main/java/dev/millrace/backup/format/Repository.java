@@ -20,25 +20,25 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
-/// A target together with its recovery key. It reads and writes the documents, which are all files
-/// but the packs, and remembers the damage that any reader has met. Every document but the index
-/// files has a second copy. Thread-safe. See decision 87.
+/// A backup target together with its recovery key. It reads and writes the *documents*, which are
+/// all files other than packs, and remembers any damage that readers find. Every document except
+/// the index files has a second copy. Thread-safe. See decision 87.
 public final class Repository {
 
-  /// No file of a backup is larger. A larger one counts as damaged, and is not read.
+  /// The maximum size of a backup file. A larger file counts as damaged and isn't read.
   static final int MAX_FILE_BYTES = 48 << 20;
 
   private static final String TITLE = "millrace backup ";
   private static final byte[] HEADER = (TITLE + "1\n").getBytes(UTF_8);
   private static final int MAX_DAMAGED = 10_000;
 
-  /// The first read of a document whose size is not known.
+  /// The size of the first read for a document of unknown size.
   private static final int USUAL_BYTES = 64 << 10;
 
   /// One copy of a document.
   ///
-  /// @param plain empty when it is not whole
-  /// @param current whether it is encrypted under the newest key
+  /// @param plain the decrypted content, or empty if the copy is incomplete
+  /// @param current whether it is encrypted with the newest key
   private record Copy(Integrity integrity, Bytes plain, boolean current) {
     static final Copy MISSING = new Copy(Integrity.LOST, Bytes.EMPTY, true);
     static final Copy GARBLED = new Copy(Integrity.LOST, Bytes.EMPTY, false);
@@ -53,7 +53,7 @@ public final class Repository {
   private volatile boolean writesCopies = true;
   private volatile boolean lackedBlob;
 
-  /// Reads nothing yet.
+  /// Creates a repository without accessing the target.
   ///
   /// @param earlier the keys that `key` has replaced
   public Repository(BackupTarget target, BackupKey key, List<BackupKey> earlier) {
@@ -62,7 +62,7 @@ public final class Repository {
     earlier.forEach(it -> earlierKeys.put(it.text(), it));
   }
 
-  /// Prepares for reading, which needs no marker when there are snapshots.
+  /// Opens the repository for reading. A missing marker is tolerated if there are snapshots.
   ///
   /// @throws MillraceException NO_SUCH_FILE, KEY_WRONG, HOME_VERSION
   public Repository open() {
@@ -124,7 +124,7 @@ public final class Repository {
     write(BackupTarget.MARKER, RecordJson.bytes(marker));
   }
 
-  /// Fails unless the marker is there, and has this owner.
+  /// Returns the marker, and fails unless it exists and has this owner.
   public Marker requireOwner(String owner) {
     Optional<Marker> found = marker();
     if (found.isPresent() && found.get().owner().equals(owner)) {
@@ -144,8 +144,9 @@ public final class Repository {
             + ": to use it for this store, run 'millrace backup init' with --recovery-key-stdin");
   }
 
-  /// Prepares the change to the newest key, so that this key alone opens all files meanwhile.
-  /// Returns the marker that holds from then on.
+  /// Starts the change to the newest key by saving the earlier keys in the marker, so that the
+  /// newest key alone is enough to decrypt all files in the meantime. Returns the marker that is
+  /// now in effect.
   public Marker beginKeyChange(Marker marker) {
     if (earlierKeys.isEmpty()) {
       return marker;
@@ -180,7 +181,8 @@ public final class Repository {
     return !document.startsWith(IndexWriter.FOLDER + "/");
   }
 
-  /// The second copy comes last and goes first, so an interruption never looks like a loss.
+  /// Writes a file. The second copy is written last and deleted first, so an interruption never
+  /// looks like data loss.
   void store(String file, byte[] bytes, int length, boolean twice) {
     Check.that(length < MAX_FILE_BYTES, "backup file of %d bytes", length);
     for (String name : twice && writesCopies ? List.of(file, copyOf(file)) : List.of(file)) {
@@ -220,8 +222,8 @@ public final class Repository {
         .map(Bytes::toArray);
   }
 
-  /// Reads both copies of a document. Returns whether [#repair] has something to write: a copy is
-  /// damaged, missing or out of date, and the other one is whole.
+  /// Reads both copies of a document, and returns whether [#repair] has work to do: one copy is
+  /// damaged, missing or out of date, and the other is complete.
   public boolean needsRepair(String file) {
     Copy first = load(file, USUAL_BYTES);
     Copy second = isStoredTwice(file) ? load(copyOf(file), USUAL_BYTES) : first;
@@ -309,14 +311,14 @@ public final class Repository {
             + " can't be read, and was left unchanged: check the disk or network share, and try again");
   }
 
-  /// Remembers damage.
+  /// Records that a file was found to be damaged.
   public void found(String file, Integrity integrity) {
     if (integrity != Integrity.INTACT && damage.size() < MAX_DAMAGED) {
       damage.merge(file, integrity, Integrity::worse);
     }
   }
 
-  /// Remembers that a blob was wanted which no pack has.
+  /// Records that a requested blob isn't in any pack.
   void lackBlob() {
     lackedBlob = true;
   }
@@ -331,13 +333,13 @@ public final class Repository {
     damage.remove(copyOf(file));
   }
 
-  /// The worst that a reader has found about a file.
+  /// Returns the worst state in which any reader has found a file.
   public Integrity integrity(String file) {
     return damage.getOrDefault(file, Integrity.INTACT);
   }
 
-  /// One of the packs and index files that the target has failed to read. While there is one, a
-  /// blob that was not found may still be whole.
+  /// Returns a pack or index file that the target failed to read, if any. As long as there is one,
+  /// a blob that wasn't found may still be intact.
   public Optional<String> firstUnreadable() {
     return damage().keySet().stream()
         .filter(file -> Pack.idOf(originalOf(file)).isPresent() || !isStoredTwice(file))
@@ -345,7 +347,7 @@ public final class Repository {
         .findFirst();
   }
 
-  /// The damaged files that were met since it was opened.
+  /// Returns the damaged files found since the repository was opened.
   public SortedMap<String, Integrity> damage() {
     return new TreeMap<>(damage);
   }

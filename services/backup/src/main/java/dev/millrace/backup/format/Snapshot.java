@@ -8,17 +8,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// One moment of a store, as its file holds it in JSON. The three lists have the ids of pages, and
-/// each page has the ids of blobs.
+/// A backup of a store at one point in time, as stored in its JSON file. The three lists contain
+/// page ids, and each page contains blob ids.
 ///
-/// @param id its number in eight digits, a hyphen, and a random part. Numbers give the order,
-///   whatever the clocks say
-/// @param featureFormat that of the rows
+/// @param id an eight-digit number, a hyphen and a random part. The numbers determine the order,
+///   regardless of clocks
+/// @param featureFormat the feature format of the rows
 /// @param masterKeys the text of the store's key file
-/// @param general the rows of the catalog that are not versions
-/// @param settings those that are rules about data, by their keys in `millrace.toml`
-/// @param foreignErasures those that the target knew when the snapshot was made, and the store did
-///   not. They don't hold for this snapshot
+/// @param general the pages of the catalog rows that aren't versions
+/// @param settings the settings that govern stored data, by their keys in `millrace.toml`
+/// @param foreignErasures the erasures that the target knew about when the snapshot was created,
+///   but the store didn't. They don't apply to this snapshot
 public record Snapshot(
     String id,
     long createdMillis,
@@ -72,7 +72,7 @@ public record Snapshot(
     return Stream.of(general, versions, chunks).flatMap(List::stream).toList();
   }
 
-  /// Leaves the keys out.
+  /// Omits the keys, which are secret.
   @Override
   public String toString() {
     return "Snapshot[" + id + "]";

@@ -35,7 +35,7 @@ public final class Snapshots {
     return FOLDER + "/" + id;
   }
 
-  /// All ids of which a copy is there, oldest first.
+  /// Returns the ids of all snapshots of which at least one copy exists, oldest first.
   public List<String> ids() {
     Set<String> ids = new TreeSet<>();
     for (String folder : List.of(FOLDER, Repository.copyOf(FOLDER))) {
@@ -102,7 +102,7 @@ public final class Snapshots {
     }
   }
 
-  /// The failure for a repository without a snapshot.
+  /// Returns the error for a repository that has no snapshots.
   public MillraceException none() {
     return repository
         .target()

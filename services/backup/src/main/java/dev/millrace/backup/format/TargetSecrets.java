@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// All that opens a target. See decision 145.
+/// Everything needed to open a target: its address, credentials and keys. See decision 145.
 ///
-/// @param variables those of the AWS tools, for an S3 server
-/// @param earlierKeys the texts of the keys that `key` has replaced
+/// @param variables the AWS tools' environment variables, for an S3 target
+/// @param earlierKeys the text forms of the keys that `key` has replaced
 public record TargetSecrets(
     String address, Map<String, String> variables, BackupKey key, List<String> earlierKeys) {
 
@@ -22,7 +22,7 @@ public record TargetSecrets(
 
   record Variables(Map<String, String> values, List<String> earlierKeys) {}
 
-  /// Opens what [#seal] has made.
+  /// Decrypts the result of [#seal].
   public static TargetSecrets of(SealedTarget sealed, MasterKeys keys) {
     Base64.Decoder base64 = Base64.getDecoder();
     var key = new BackupKey(keys.unwrap(wrappedKey(sealed)));
@@ -40,8 +40,8 @@ public record TargetSecrets(
         Stream.concat(earlierKeys.stream(), Stream.of(key.text())).toList());
   }
 
-  /// Returns these secrets with all keys that a store knows of the target. One that it does not
-  /// know is newer.
+  /// Returns these secrets combined with all the keys that a store knows for the target. If the
+  /// store doesn't know this key, it is treated as the newest.
   public TargetSecrets withKeysOf(TargetSecrets known) {
     var all = new TargetSecrets(address, variables, known.key, known.earlierKeys);
     return known.key.text().equals(key.text()) || known.earlierKeys.contains(key.text())
@@ -49,7 +49,7 @@ public record TargetSecrets(
         : all.replacingKey(key);
   }
 
-  /// Whether these keys open a target.
+  /// Returns whether these master keys can decrypt a target's secrets.
   public static boolean opens(SealedTarget sealed, MasterKeys keys) {
     return MasterKeys.wrapperOf(wrappedKey(sealed)).filter(keys::has).isPresent();
   }
@@ -59,7 +59,7 @@ public record TargetSecrets(
         sealed.masterKeyNumber(), Bytes.copyOf(Base64.getDecoder().decode(sealed.wrappedKey())));
   }
 
-  /// The form in which the catalog keeps them.
+  /// Encrypts the secrets for storage in the catalog.
   public SealedTarget seal(MasterKeys keys) {
     WrappedKey wrapped = key.wrap(keys);
     Base64.Encoder base64 = Base64.getEncoder();
@@ -71,7 +71,8 @@ public record TargetSecrets(
             key.seal(NAME, RecordJson.bytes(new Variables(variables, earlierKeys)))));
   }
 
-  /// Whether a target of a store has this recovery key, and so is this one under any address.
+  /// Returns whether a stored target has this recovery key, which makes it the same target even
+  /// under another address.
   public boolean isSameAs(SealedTarget other, MasterKeys keys) {
     return opens(other, keys) && of(other, keys).key().text().equals(key.text());
   }
@@ -80,7 +81,7 @@ public record TargetSecrets(
     return BackupTarget.at(address, variables);
   }
 
-  /// Reads nothing yet.
+  /// Returns the repository without accessing the target.
   public Repository repository() {
     return new Repository(target(), key, earlierKeys.stream().map(BackupKey::parse).toList());
   }
@@ -89,7 +90,7 @@ public record TargetSecrets(
     return repository().open();
   }
 
-  /// Opens the repository for work that can be stopped, as [BackupTarget#whileWaiting] says.
+  /// Opens the repository for work that can be cancelled. See [BackupTarget#whileWaiting].
   public Repository open(Runnable check) {
     Repository repository = repository();
     repository.target().whileWaiting(check);

@@ -28,11 +28,11 @@ import java.util.stream.Gatherers;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/// Copies the chunks that a restored catalog names from a backup into its volumes. They keep their
-/// ids, which their encryption covers. Copying one twice does no harm.
+/// Copies the chunks that a restored catalog refers to from a backup into the store's volumes.
+/// Chunks keep their ids, which are bound into their encryption. Copying a chunk twice is harmless.
 public final class ChunkRestore {
 
-  /// This many chunks are grouped by their packs at a time.
+  /// The number of chunks that are grouped by pack at a time.
   private static final int WINDOW_CHUNKS = 16_384;
 
   private final BlobIndex index;
@@ -50,10 +50,10 @@ public final class ChunkRestore {
     this.progress = progress;
   }
 
-  /// Fills the volumes with these numbers, in order.
+  /// Fills a range of volumes, in order.
   ///
-  /// @param filled gets the number of each volume when it is durable
-  /// @return the failure to report when the backup has lost chunks
+  /// @param filled receives each volume's number once it is durable
+  /// @return the failure to report if the backup is missing chunks
   public Optional<String> run(
       long firstVolume, long lastVolume, VolumeFilling filling, LongConsumer filled) {
     Map<VolumeId, Long> sizes = new TreeMap<>();
@@ -76,7 +76,7 @@ public final class ChunkRestore {
                 .formatted(missing));
   }
 
-  /// How many chunks the backup has not given so far.
+  /// Returns the number of chunks that couldn't be read from the backup so far.
   public long missing() {
     return missing.get();
   }
@@ -113,7 +113,7 @@ public final class ChunkRestore {
     pool.await();
   }
 
-  /// Gathers small chunks, so that they share a request and a sync.
+  /// Collects small chunks, so that they share one request and one sync.
   private final class Batch {
     private final Volume volume;
     private final List<SealedChunk> waiting = new ArrayList<>();

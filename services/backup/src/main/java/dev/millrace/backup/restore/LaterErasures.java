@@ -22,14 +22,14 @@ import java.security.SecureRandom;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// Finds out which versions of a snapshot were erased since. An erasure also covers results that
-/// had expired before it, and only the snapshot's own catalog leads to those. So the erasures are
-/// repeated in a temporary catalog, as a restore would.
+/// Determines which versions in a snapshot have been erased since it was taken. An erasure also
+/// covers results that had already expired, and only the snapshot's own catalog can trace those.
+/// The erasures are therefore replayed in a temporary catalog, as a restore would do.
 final class LaterErasures {
 
   private LaterErasures() {}
 
-  /// Runs work with a test that is true for an erased version.
+  /// Calls `work` with a predicate that is true for erased versions.
   static void with(
       Snapshot snapshot,
       BlobIndex index,

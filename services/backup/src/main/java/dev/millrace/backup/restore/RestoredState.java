@@ -29,8 +29,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Changes a restored catalog before anyone can use it, so that it neither acts on an old state nor
-/// gives back what was revoked or erased.
+/// Prepares a restored catalog before anyone can use it, so that the store neither acts on outdated
+/// state nor brings back anything that was revoked or erased.
 final class RestoredState {
 
   private final Catalog catalog;
@@ -45,7 +45,7 @@ final class RestoredState {
     this.clock = clock;
   }
 
-  /// Returns what a person has to know.
+  /// Applies all the changes, and returns notices for the operator.
   List<String> establish(BackupRecords.Restored restored, ErasedList erased, MasterKeys keys) {
     List<String> notes = new ArrayList<>();
     records.change(BackupRecords.RESTORED.put(StorePause.KEY, restored));
@@ -71,18 +71,19 @@ final class RestoredState {
     return notes;
   }
 
-  /// The original store may still write to them. They stay known, because they hold this data.
+  /// Gives up ownership of the backup targets, because the original store may still write to them.
+  /// They stay registered, because they contain this store's data.
   private void disownTargets(BackupRecords.Restored restored, MasterKeys keys) {
     TargetSecrets source = TargetSecrets.of(restored.source(), keys);
     for (BackupRecords.StoredTarget target : new BackupRecords(catalog).targets()) {
-      // A snapshot does not know of its own success.
+      // A snapshot can't contain the record of its own success.
       var known =
           target.address().equals(restored.source().target())
                   || source.isSameAs(target.sealed(), keys)
               ? target.succeeded(restored.snapshotMillis())
               : target;
       records.change(BackupRecords.TARGETS.put(target.address(), known.disowned()));
-      // The original store has pruned since.
+      // Forget the expected snapshots, because the original store may have pruned them since.
       for (StoredDisk disk : new DiskRecords(catalog, clock).of(target.address())) {
         SnapshotIds held = SnapshotIds.NONE.holding(disk.snapshots().held());
         records.change(DiskRecords.put(disk.with(held, disk.lastGoodMillis())));

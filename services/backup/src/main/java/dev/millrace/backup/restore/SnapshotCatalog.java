@@ -17,9 +17,9 @@ final class SnapshotCatalog {
 
   private SnapshotCatalog() {}
 
-  /// Reads all rows that can be read, and returns a failure for what is lost.
+  /// Reads all readable rows, and returns failure messages for what is lost.
   ///
-  /// @param progress gets the bytes that were read so far
+  /// @param progress receives the number of bytes read so far
   static List<String> read(
       Snapshot snapshot, PageReader pages, CatalogImport catalog, LongConsumer progress) {
     boolean complete = true;

@@ -37,8 +37,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Reads single files of a snapshot, without a store. It leaves out what was erased since. Not
-/// thread-safe.
+/// Reads individual files from a snapshot, without needing a store. It omits files that have been
+/// erased since. Not thread-safe.
 public final class SnapshotFiles implements AutoCloseable {
 
   private final Snapshot snapshot;
@@ -70,7 +70,7 @@ public final class SnapshotFiles implements AutoCloseable {
     return snapshot;
   }
 
-  /// The rows that are not versions, as far as they can be read. General records come before jobs.
+  /// Streams the readable rows that aren't versions. General records come before jobs.
   public Stream<CatalogRow> general() {
     return pages.general(snapshot);
   }
@@ -80,16 +80,18 @@ public final class SnapshotFiles implements AutoCloseable {
     return ErasureLog.read(index, snapshot);
   }
 
-  /// Runs work with a test that is true for a version that was erased since the snapshot.
+  /// Calls `work` with a predicate that is true for versions erased since the snapshot.
   ///
-  /// @param further erasures that the target may not know of
+  /// @param further additional erasures that the target may not know about
   public void withErased(ErasedList further, Consumer<Predicate<StoredVersion>> work) {
     LaterErasures.with(snapshot, index, erasures().plus(further), scratch, heartbeat, work);
   }
 
-  /// Gives the files that a listing of this prefix showed at the moment of the snapshot.
+  /// Calls `action` for each file that a listing of this prefix would have shown at the time of the
+  /// snapshot.
   ///
-  /// @throws MillraceException CORRUPT_DATA after all others, when the rows of some are lost
+  /// @throws MillraceException `CORRUPT_DATA`, after all other files have been visited, if some
+  ///   rows are lost
   public void forEach(BucketName name, String prefix, Consumer<StoredVersion> action) {
     Bucket bucket = bucket(name);
     withErased(
@@ -107,11 +109,11 @@ public final class SnapshotFiles implements AutoCloseable {
                 }));
   }
 
-  /// Gives the versions of each key with a prefix, newest first, also erased ones.
+  /// Visits the versions of each key with a prefix, newest first, including erased versions.
   ///
-  /// @param from the first key that is wanted, or a text before it
-  /// @param visitor returns whether it wants more
-  /// @throws MillraceException CORRUPT_DATA at the end, when rows that it passed are lost
+  /// @param from the key to start at, or a string that sorts before it
+  /// @param visitor returns whether to continue
+  /// @throws MillraceException `CORRUPT_DATA` at the end, if rows in the scanned range are lost
   public void scan(
       Bucket bucket, String prefix, String from, Predicate<List<ObjectVersion>> visitor) {
     var gaps = new VersionGaps(id -> id == bucket.id() ? bucket : RowImport.standInBucket(id));
@@ -147,7 +149,7 @@ public final class SnapshotFiles implements AutoCloseable {
     return index.repository().firstUnreadable();
   }
 
-  /// Why rows of the snapshot are not at hand, and the remedy.
+  /// Explains why some of the snapshot's rows are unavailable, and what to do about it.
   private String lackOfRows() {
     return unread()
         .map(file ->
@@ -159,10 +161,10 @@ public final class SnapshotFiles implements AutoCloseable {
                 + " is missing some catalog records: try another snapshot or target");
   }
 
-  /// The buckets whose rows can be read. They are in one run of pages, which is sought as by
-  /// [#bucket].
+  /// Returns the buckets whose rows can be read. They occupy consecutive pages, which are searched
+  /// from the end, as in [#bucket].
   ///
-  /// @param failures is told when there may be further ones
+  /// @param failures receives a message if some buckets may be missing
   public List<Bucket> buckets(Consumer<String> failures) {
     List<Bucket> buckets = new ArrayList<>();
     for (String page : snapshot.general().reversed()) {
@@ -229,7 +231,7 @@ public final class SnapshotFiles implements AutoCloseable {
         .toList();
   }
 
-  /// The last page that begins before the prefix, by bisection.
+  /// Finds the last page that starts before the prefix, using binary search.
   private int firstPage(Bucket bucket, String prefix) {
     int low = 0;
     for (int high = snapshot.versions().size(); high - low > 1; ) {
@@ -245,7 +247,7 @@ public final class SnapshotFiles implements AutoCloseable {
     return low;
   }
 
-  /// Writes the bytes of a version, each verified.
+  /// Writes a version's content, verifying it on the way.
   ///
   /// @throws MillraceException CORRUPT_DATA
   /// @throws UncheckedIOException when `sink` fails

@@ -36,17 +36,17 @@ import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 
-/// Makes a new, paused store from a snapshot. The store gets a new identity, and nothing in it
-/// names the old machines. See decision 89.
+/// Creates a new, paused store from a snapshot. The store gets a new identity, and nothing in it
+/// refers to the old machines. See decision 89.
 public final class StoreRestore {
 
   private static final StoragePolicy ONE_COPY = new StoragePolicy.Replicated(1);
 
-  /// Where the store is made.
+  /// Where to create the store.
   ///
-  /// @param catalog its folder must be empty
-  /// @param disks absent for a cluster, whose files are copied when its machines have joined
-  /// @param settings takes the saved settings, and returns what a person has to know
+  /// @param catalog the catalog's configuration. Its folder must be empty
+  /// @param disks empty for a cluster, whose files are copied after its machines have joined
+  /// @param settings applies the saved settings, and returns notices for the operator
   public record Place(
       CatalogConfig catalog,
       Path keyFile,
@@ -75,7 +75,7 @@ public final class StoreRestore {
     CatalogConfig config = place.catalog();
     MasterKeys keys =
         MasterKeys.receive(place.keyFile(), snapshot.keys().exportInUse(), new SecureRandom());
-    // The token of a cluster follows from its newest key, and the old one may have been revoked.
+    // A cluster's token is derived from its newest key, and the old token may have been revoked.
     keys.addKey();
     try (BlobIndex index = BlobIndex.load(repository, config.folder(), progress::check);
         var catalog = new CatalogImport(config)) {
@@ -136,8 +136,9 @@ public final class StoreRestore {
     return new BackupReport(Optional.of(snapshot.id()), snapshot.figures(), notes, failures);
   }
 
-  /// The catalog has the time for results that the leading master applied, also in a snapshot of
-  /// 0.3.0. The longer time holds.
+  /// Returns the settings to restore. The catalog records the retention time for results that the
+  /// leader applied, even in a 0.3.0 snapshot. If that differs from the saved setting, the longer
+  /// time wins.
   private Map<String, String> settings(Catalog catalog) {
     Map<String, String> settings = new HashMap<>(snapshot.settings());
     ExpiryForecast.period(catalog)
@@ -149,7 +150,8 @@ public final class StoreRestore {
     return settings;
   }
 
-  /// One machine could not write to a bucket that asks for several.
+  /// Resets storage policies that need several machines, because a single machine couldn't write to
+  /// those buckets.
   private void fitPolicies(Catalog catalog) {
     for (Bucket bucket : CatalogQuery.ListBuckets.all(catalog::query).toList()) {
       if (bucket.policy().target(1) > 1) {

@@ -13,14 +13,14 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
-/// Says where the versions of a snapshot have lost rows. The name of a version is in its row, so
-/// only its neighbours can be named. Not thread-safe.
+/// Describes where version rows are missing from a snapshot. A version's name is stored in its row,
+/// so a gap can be described only by its neighbours. Not thread-safe.
 final class VersionGaps {
 
   /// A run of lost rows, between two that were read.
   private record Gap(Optional<CatalogRow> before, Optional<CatalogRow> after) {
 
-    /// Whether one of them may have this prefix.
+    /// Returns whether one of the lost rows may have this prefix.
     boolean mayConcern(Bucket bucket, String prefix) {
       return before.map(row -> row.compareToPrefix(bucket, prefix) <= 0).orElse(true)
           && after.map(row -> row.compareToPrefix(bucket, prefix) >= 0).orElse(true);
@@ -39,7 +39,7 @@ final class VersionGaps {
     this.buckets = buckets;
   }
 
-  /// Takes the next page.
+  /// Examines the next page for gaps.
   void pass(PageReader.Rows page) {
     List<CatalogRow> rows = page.rows();
     for (int i = 0; i < rows.size(); i++) {
@@ -59,14 +59,15 @@ final class VersionGaps {
     last = next;
   }
 
-  /// Where the pages that have passed lack rows; absent when they lack none.
+  /// Describes the gaps in the pages examined so far, or returns empty if there are none.
   Optional<String> describe() {
     return describe(_ -> true, _ -> true);
   }
 
-  /// Fails with CORRUPT_DATA when these pages may have lost a version with this prefix.
+  /// Fails with `CORRUPT_DATA` if a version with this prefix may be missing from the examined
+  /// pages.
   ///
-  /// @param unread a file that the target has failed to read
+  /// @param unread a file that the target failed to read
   void requireNone(Bucket bucket, String prefix, Optional<String> unread) {
     Optional<String> where =
         describe(gap -> gap.mayConcern(bucket, prefix), row -> row.bucketId() == bucket.id());

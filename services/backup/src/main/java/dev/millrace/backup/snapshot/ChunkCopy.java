@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Copies chunks from the store into packs. A chunk that the store has lost is counted, and does
-/// not keep the others from being saved.
+/// Copies chunks from the store into packs. A chunk that the store has lost is counted, and doesn't
+/// prevent the others from being saved.
 final class ChunkCopy {
 
   private static final Logger LOG = LoggerFactory.getLogger(ChunkCopy.class);
@@ -54,11 +54,12 @@ final class ChunkCopy {
     this.progress = progress;
   }
 
-  /// Copies the chunks of the rows that the index lacks.
+  /// Copies the chunks that the rows refer to and that aren't in the index yet.
   ///
-  /// @param count how many these are
-  /// @return how many could not be read
-  /// @throws MillraceException CHUNK_GONE when one was deleted and freed since the snapshot
+  /// @param count the number of such chunks
+  /// @return the number of chunks that couldn't be read
+  /// @throws MillraceException `CHUNK_GONE` if a chunk has been deleted and freed since the
+  ///   snapshot
   long run(RowExport rows, long count, BlobIndex index, IndexWriter newIndex) {
     try (var pool =
         WorkerPool.withLongQueue(
@@ -107,7 +108,8 @@ final class ChunkCopy {
     return OptionalInt.empty();
   }
 
-  /// Returns false when another attempt is due, and throws when the run must end.
+  /// Decides whether a failed read means that the chunk is lost. Returns false to try again, and
+  /// throws if the backup must stop.
   private boolean isLost(ChunkId chunk, MillraceException failure, int attempt) {
     var before =
         Optional.of(new ChunkId(chunk.volumeNumber(), chunk.local() - 1))
@@ -130,8 +132,8 @@ final class ChunkCopy {
       return true;
     }
     if (failure.code() == ErrorCode.CORRUPT_DATA || failure.code() == ErrorCode.CHUNK_GONE) {
-      // Nodes also refuse for a moment while the leader or the key changes. Real losses come in
-      // numbers, so only the first one is waited for.
+      // Nodes also refuse reads briefly while the leader or the key changes. Real losses rarely
+      // come alone, so only the first one is retried.
       return attempt == ATTEMPTS || missing.get() > 0;
     }
     if (attempt == ATTEMPTS) {

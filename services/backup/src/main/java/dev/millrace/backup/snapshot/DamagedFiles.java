@@ -23,14 +23,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Names the users' files of which a target lacks a chunk.
+/// Lists the users' files for which a target is missing a chunk.
 final class DamagedFiles {
 
   private DamagedFiles() {}
 
-  /// One message for each of the first such versions. Erased ones are left out.
+  /// Returns one message per affected version, up to a limit. Erased versions are omitted.
   ///
-  /// @param snapshots newest first
+  /// @param snapshots the snapshots to examine, newest first
   static List<String> of(BlobIndex index, List<SnapshotState> snapshots, TaskProgress progress) {
     Repository repository = index.repository();
     var pages = new PageReader(index);

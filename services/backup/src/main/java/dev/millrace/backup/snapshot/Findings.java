@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The words for what is wrong with a target, each with its remedy.
+/// Builds the messages that describe a target's problems, each with its remedy.
 public final class Findings {
 
-  /// This many files or snapshots are named in a report.
+  /// The maximum number of files or snapshots listed in a report.
   static final int MAX_NAMED = 50;
 
   private Findings() {}
 
-  /// Compares the snapshots of a target with those that the store has left there.
+  /// Returns a message if snapshots that the store wrote are missing from the target.
   public static Optional<String> missing(
       Repository repository, List<String> expected, List<String> present) {
     Set<String> there = Set.copyOf(present);
@@ -30,7 +30,7 @@ public final class Findings {
                     .formatted(gone.size(), gone.getLast())));
   }
 
-  /// A file that the target has failed to read, and that may have what a snapshot lacks.
+  /// Returns a file that the target failed to read and that may contain a snapshot's missing parts.
   static Optional<String> unread(Repository repository, SnapshotState snapshot) {
     if (snapshot.summary().isEmpty()) {
       return Optional.of(Snapshots.file(snapshot.id()))

@@ -26,11 +26,11 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The state of a target as one task finds it: its index, the damage that can be seen now, and what
-/// each snapshot lacks. It changes nothing but the [DamageNote]. Not thread-safe.
+/// One task's view of a target: its index, the damage currently visible, and what each snapshot is
+/// missing. It changes nothing except the [DamageNote]. Not thread-safe.
 final class Inspection implements AutoCloseable {
 
-  /// This many lost blobs are traced to their packs and to users' files.
+  /// The maximum number of lost blobs that are traced to their packs and to users' files.
   private static final int TRACED_BLOBS = 50_000;
 
   private final Repository repository;
@@ -50,9 +50,9 @@ final class Inspection implements AutoCloseable {
     this.note = note;
   }
 
-  /// Loads the index, and reads the packs again that were noted as damaged or look so.
+  /// Loads the index, and rereads the packs that were recorded as damaged or that look damaged.
   ///
-  /// @param unindexed gets the packs that no index file has
+  /// @param unindexed receives the packs that aren't in any index file
   static Inspection begin(
       Repository repository, Path scratch, TaskProgress progress, Consumer<Pack> unindexed) {
     Optional<DamageNote> note = DamageNote.find(repository);
@@ -75,7 +75,7 @@ final class Inspection implements AutoCloseable {
     return index;
   }
 
-  /// What the last task has found.
+  /// Returns the damage that the last task recorded.
   DamageNote noted() {
     return note.orElse(DamageNote.EMPTY);
   }
@@ -98,11 +98,11 @@ final class Inspection implements AutoCloseable {
     return verified.containsAll(packs);
   }
 
-  /// Ends a task that would change a target of which it can't read all. A file that an earlier task
-  /// could not read either does not stop it, or one bad sector would end all backups. Such a file
-  /// may still be whole, so it is no reason to delete anything.
+  /// Fails if a task is about to modify a target that has newly unreadable files. A file that an
+  /// earlier task couldn't read either doesn't cause a failure, or one bad sector would stop all
+  /// backups. Such a file may still be intact, so it is never a reason to delete anything.
   ///
-  /// @param dryRun whether the failure leaves no note
+  /// @param dryRun whether to fail without updating the damage note
   void requireReadable(boolean dryRun) {
     if (note.isEmpty()) {
       throw repository
@@ -129,13 +129,13 @@ final class Inspection implements AutoCloseable {
     }
   }
 
-  /// The damaged files that the last task has not noted.
+  /// Returns the damaged files that the last task didn't record.
   List<String> newDamage() {
     Set<String> known = Set.copyOf(noted().files());
     return repository.damage().keySet().stream().filter(it -> !known.contains(it)).toList();
   }
 
-  /// The documents that have a second copy, but for the note.
+  /// Returns the documents that have a second copy, except for the damage note.
   static List<String> documents(List<String> snapshots) {
     return Stream.concat(
             Stream.of(BackupTarget.MARKER, ErasureLog.FILE),
@@ -143,7 +143,7 @@ final class Inspection implements AutoCloseable {
         .toList();
   }
 
-  /// Finds what these snapshots lack, and marks their blobs, and no others, as needed.
+  /// Determines what these snapshots are missing, and marks exactly their blobs as needed.
   List<SnapshotState> mark(List<String> ids) {
     index.clearMarks();
     lostBlobs.clear();
@@ -197,12 +197,13 @@ final class Inspection implements AutoCloseable {
     }
   }
 
-  /// The packs that have gone with a blob that a marked snapshot lacks.
+  /// Returns the missing packs that contained a blob that a marked snapshot lacks.
   List<Pack> missingPacks() {
     return List.copyOf(missingPacks);
   }
 
-  /// Leaves the findings for the next task and for listings. Returns why that has failed.
+  /// Writes the damage note for the next task and for listings. Returns an error message if that
+  /// fails.
   Optional<String> note(List<SnapshotState> states) {
     return write(
         states.stream()

@@ -2,11 +2,11 @@ package dev.millrace.backup.snapshot;
 
 import java.util.List;
 
-/// What the store remembers of the snapshots in a target. A target alone can't tell that some have
-/// gone, or that an older copy of it was put back.
+/// The store's own record of the snapshots in a target. The target alone can't show that snapshots
+/// have disappeared, or that it was replaced by an older copy.
 public interface KnownSnapshots {
 
-  /// A task without a store knows no snapshots.
+  /// An implementation that knows no snapshots, for tasks that run without a store.
   KnownSnapshots NONE =
       new KnownSnapshots() {
         @Override
@@ -29,17 +29,18 @@ public interface KnownSnapshots {
         public void found(List<SnapshotState> states) {}
       };
 
-  /// The ids that must be there.
+  /// Returns the ids of the snapshots that should exist.
   List<String> expected();
 
-  /// The ids whose writing or deleting was begun, so that they may be there or not.
+  /// Returns the ids of the snapshots whose writing or deletion has started, so that they may or
+  /// may not exist.
   List<String> unsettled();
 
-  /// This is called before snapshots are written or deleted.
+  /// Marks snapshots as unsettled. Call it before writing or deleting them.
   void unsettle(List<String> ids);
 
   void deleted(List<String> ids);
 
-  /// Gets all snapshots of the target, oldest first.
+  /// Records the state of all the target's snapshots, oldest first.
   void found(List<SnapshotState> states);
 }

@@ -6,28 +6,28 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Which packs go. Pure.
+/// Decides which packs a prune deletes or repacks. Pure.
 ///
-/// @param delete those without a needed blob
-/// @param repack those that go after their needed blobs are durable in new packs
-/// @param freedBytes about how much the target shrinks
+/// @param delete the packs that contain no needed blob
+/// @param repack the packs to delete once their needed blobs are durable in new packs
+/// @param freedBytes approximately how much space is freed
 record PackPlan(Set<Id128> delete, Set<Id128> repack, long freedBytes) {
 
   /// A pack is repacked when less than this share of it is needed.
   private static final double MIN_NEEDED = 0.8;
 
-  /// This many small packs are merged. Each run leaves a few.
+  /// Small packs are merged once there are this many. Each backup leaves a few.
   static final int MANY_SMALL_PACKS = 32;
 
   private static final int SMALL_BYTES = PackWriter.PACK_BYTES / 8;
 
-  /// How the snapshots that stay use a pack.
+  /// How the remaining snapshots use a pack.
   ///
   /// @param copies 1 or 2
-  /// @param unneededBytes the size of the blobs that none of them needs from it
+  /// @param unneededBytes the size of the blobs that no remaining snapshot needs from this pack
   /// @param damaged whether some of its blobs can't be read
-  /// @param pinned whether it has a needed blob that could not be read, here or at the place that
-  ///   would stay
+  /// @param pinned whether it has a needed blob that couldn't be read, either here or from the pack
+  ///   that would keep it
   record Use(
       Id128 pack,
       int copies,
@@ -40,9 +40,9 @@ record PackPlan(Set<Id128> delete, Set<Id128> repack, long freedBytes) {
     }
   }
 
-  /// A pinned pack always stays: a later read may succeed.
+  /// Creates the plan. A pinned pack is always kept, because a later read may succeed.
   ///
-  /// @param thorough whether no unneeded byte may stay, whatever must be rewritten for that
+  /// @param thorough whether to remove all unneeded data, however much must be rewritten
   static PackPlan of(List<Use> packs, boolean thorough) {
     boolean merge =
         packs.stream().filter(it -> it.neededBytes > 0 && it.bytes() < SMALL_BYTES).count()

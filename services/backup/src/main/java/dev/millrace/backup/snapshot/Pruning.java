@@ -19,22 +19,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Deletes snapshots, and then the blobs that no other one needs. It first makes a plan, and
-/// refuses when the inputs of that plan are incomplete.
+/// Deletes snapshots, and then the blobs that no remaining snapshot needs. It makes a plan first,
+/// and refuses to continue if the information for that plan is incomplete.
 public final class Pruning {
 
-  /// This many snapshots are announced and deleted at a time.
+  /// The number of snapshots that are marked as unsettled and then deleted at a time.
   private static final int BATCH = 100;
 
-  /// What to keep.
+  /// Decides what a prune keeps.
   ///
-  /// @param kept chooses ids from all snapshots, oldest first, and the ids of the damaged ones
-  /// @param thorough gets the moment of the oldest that stays, and says whether no byte of the
-  ///   others may stay, whatever must be rewritten for that
+  /// @param kept chooses the ids to keep, given all snapshots (oldest first) and the ids of the
+  ///   damaged ones
+  /// @param thorough given the time of the oldest kept snapshot, decides whether to remove all data
+  ///   of the others, however much must be rewritten
   public record Policy(
       BiFunction<List<SnapshotSummary>, Set<String>, Set<String>> kept, LongPredicate thorough) {
 
-    /// Keeps these snapshots too, and lets none of them take the place of another.
+    /// Returns a policy that also keeps these snapshots, without letting them displace any other.
     public Policy sparing(List<String> ids) {
       return new Policy(
           (all, damaged) -> {
@@ -47,9 +48,9 @@ public final class Pruning {
     }
   }
 
-  /// What a prune has done, or would do.
+  /// The result of a prune or of its dry run.
   ///
-  /// @param cleanMillis present when the target holds nothing that was deleted before this time
+  /// @param cleanMillis if present, the target holds no data that was deleted before this time
   public record Outcome(
       List<SnapshotSummary> kept,
       List<SnapshotSummary> removed,
@@ -104,7 +105,7 @@ public final class Pruning {
       if (dryRun) {
         return new Outcome(kept, removed, plan.freedBytes(), Optional.empty());
       }
-      // One that the listing has not shown must not come back without its blobs.
+      // A snapshot that the listing missed must not reappear later without its blobs.
       delete(known.unsettled().stream().filter(id -> !ids.contains(id)).toList());
       delete(removed.stream().map(SnapshotSummary::id).toList());
       long writtenBytes = repository.writtenBytes();
@@ -138,12 +139,12 @@ public final class Pruning {
             clean.set(false);
           }
         });
-    // They may come back, and a verification names them meanwhile.
+    // Keep missing packs in the index: they may reappear, and verification reports them until then.
     inspection.missingPacks().forEach(newIndex::add);
     newIndex.flush();
     for (String file : index.packs().indexFiles()) {
       progress.requireSoleWriter();
-      // An index file that has failed may have the only table of a pack.
+      // An unreadable index file may hold the only copy of a pack's table of contents.
       if (hasAllTables || repository.integrity(file).whole()) {
         repository.delete(file);
       }
@@ -159,11 +160,12 @@ public final class Pruning {
     throw new MillraceException(ErrorCode.CORRUPT_DATA, finding + ". Nothing was pruned");
   }
 
-  /// Gives up a snapshot that has lost parts, or that is held. Its blobs stay until the next prune.
-  /// Another snapshot must be undamaged, so that no fault of a share can empty the target.
+  /// Deletes a snapshot that is damaged or held. Its blobs remain until the next prune. Another
+  /// snapshot must be undamaged, so that a faulty network share can never cause the target to be
+  /// emptied.
   ///
-  /// @param held whether it is of another store, so that no prune removes it
-  /// @param force whether the parts that can't be read count as lost
+  /// @param held whether the snapshot is from another store, and so is never pruned
+  /// @param force whether to treat unreadable parts as lost
   public void forget(String id, boolean held, boolean force) {
     repository.snapshots().requireListed(id);
     List<String> ids =

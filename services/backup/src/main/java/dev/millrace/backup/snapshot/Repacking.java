@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// The only code that deletes packs. A pack goes when each blob that a marked snapshot needs from
-/// it was read from another pack, or is durable in a new one. It deletes before it writes, so it
-/// works on a full target.
+/// Deletes and repacks packs. No other code deletes packs. A pack is deleted only when every blob
+/// that a marked snapshot needs from it has been read from another pack, or is durable in a new
+/// one. Deletion comes before writing, so it works on a full target.
 final class Repacking {
 
   /// The most extra space that repacking takes at a time.
@@ -32,7 +32,7 @@ final class Repacking {
   private final List<Pack> moved = new ArrayList<>();
   private long deletedBytes;
 
-  /// @param newIndex gets the new packs
+  /// @param newIndex receives the new packs
   Repacking(Inspection inspection, IndexWriter newIndex, TaskProgress progress) {
     this.inspection = inspection;
     this.index = inspection.index();
@@ -43,11 +43,12 @@ final class Repacking {
     this.catalog = PackWriter.ofCatalog(repository, newIndex);
   }
 
-  /// Plans for some of the packs, and changes nothing.
+  /// Plans what to do with the chosen packs, without changing anything.
   PackPlan plan(Predicate<Id128> chosen, boolean thorough) {
     Predicate<Id128> which =
         chosen.and(Predicate.not(Set.copyOf(index.packs().withoutTable())::contains));
-    // One place of a blob may be given up for another only when that one was read.
+    // One copy of a blob may be dropped in favour of another only after that other copy has been
+    // read.
     Set<Id128> sharing = new HashSet<>();
     index
         .packs()
@@ -80,9 +81,9 @@ final class Repacking {
             || !inspection.hasVerified(index.packsSharingWith(pack)));
   }
 
-  /// Carries a plan out.
+  /// Executes a plan.
   ///
-  /// @param staying gets each earlier pack that stays
+  /// @param staying receives each existing pack that is kept
   void run(PackPlan plan, Consumer<Pack> staying) {
     plan.delete().forEach(this::delete);
     index
@@ -117,8 +118,8 @@ final class Repacking {
     moved.clear();
   }
 
-  /// Deletes some of the packs whose blobs are not known, if the marked snapshots lack nothing
-  /// without them. Returns whether no such pack is left.
+  /// Deletes the selected packs whose contents are unknown, provided that the marked snapshots are
+  /// complete without them. Returns whether no such pack remains.
   boolean deleteWithoutTable(List<SnapshotState> marked, Predicate<Id128> which) {
     if (marked.stream().allMatch(it -> it.absentParts() == 0)) {
       index.packs().withoutTable().stream().filter(which).forEach(this::delete);

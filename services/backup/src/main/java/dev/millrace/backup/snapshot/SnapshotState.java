@@ -3,12 +3,12 @@ package dev.millrace.backup.snapshot;
 import dev.millrace.client.operation.BackupOperations.SnapshotSummary;
 import java.util.Optional;
 
-/// A snapshot, and what the target has of it.
+/// A snapshot, and how much of it the target still has.
 ///
-/// @param summary as it was written; absent when its file can't be read
-/// @param absentParts the pages, rows and chunks that the target can't give, also those that it
-///   never got
-/// @param traced whether all its pages were read, so that all its parts are known
+/// @param summary the summary as it was written; empty if the snapshot's file can't be read
+/// @param absentParts the number of pages, rows and chunks that the target can't supply, including
+///   those that it never received
+/// @param traced whether all the snapshot's pages were read, so that all its parts are known
 public record SnapshotState(
     String id, Optional<SnapshotSummary> summary, long absentParts, boolean traced) {
 
@@ -17,7 +17,7 @@ public record SnapshotState(
     return !traced || absentParts > summary.orElseThrow().missingChunks();
   }
 
-  /// Whether the snapshot gives all of the store.
+  /// Returns whether the whole store can be restored from the snapshot.
   public boolean complete() {
     return !damaged() && summary.orElseThrow().missingChunks() == 0;
   }

@@ -40,15 +40,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Makes one snapshot. It writes the packs, then their index, and the file of the snapshot last. So
-/// an interruption leaves only packs, which the next run uses.
+/// Creates one snapshot. It writes the packs, then their index, and finally the snapshot's file. An
+/// interruption therefore leaves only packs, which the next run reuses.
 public final class SnapshotWriter {
 
-  /// The store that is saved.
+  /// The store to back up.
   ///
-  /// @param checkpoint writes this master's copy of the catalog into a new folder, once that copy
-  ///   has all that was acknowledged
-  /// @param settings as [Snapshot#settings]
+  /// @param checkpoint writes this master's replica of the catalog into a new folder, once the
+  ///   replica contains every acknowledged change
+  /// @param settings see [Snapshot#settings]
   public record Source(
       Catalog catalog,
       Consumer<Path> checkpoint,
@@ -57,7 +57,7 @@ public final class SnapshotWriter {
       Clock clock,
       Map<String, String> settings) {}
 
-  /// The record of this task, whose revision shows how new a copy of the catalog is.
+  /// A query for this task's record, whose revision shows how recent a copy of the catalog is.
   private static final CatalogQuery.GetRecord TASK =
       new CatalogQuery.GetRecord(BackupRecords.RUNNING.name(), BackupRecords.ONLY);
 
@@ -79,7 +79,7 @@ public final class SnapshotWriter {
     this.newIndex = new IndexWriter(repository);
   }
 
-  /// Saves the store as it is now. The caller has taken the [GarbageHold].
+  /// Backs up the store's current state. The caller must have taken the [GarbageHold].
   public Snapshot write(KnownSnapshots known) {
     repository.target().discardPartial();
     Path checkpoint = scratch.resolve("checkpoint");
@@ -175,7 +175,8 @@ public final class SnapshotWriter {
     }
   }
 
-  /// A cluster records a key before any node uses it, and this master may get it later than others.
+  /// Exports the master keys, and fails if the newest is missing. A cluster records a key before
+  /// any node uses it, and this master may receive it later than others.
   private String masterKeys() {
     StoredRegistry registry = store.catalog().query(new CatalogQuery.GetRegistry());
     if (registry.revision() > 0

@@ -17,16 +17,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The end of a run. It compares each snapshot with what the target has, writes damaged files again
-/// from their parity or their second copy, and adds the second copies that are missing. After the
-/// recovery key was replaced, it encrypts all files under the new one.
+/// The last phase of a backup run. It checks each snapshot against the target's contents, rewrites
+/// damaged files from their parity or second copy, and adds missing second copies. If the recovery
+/// key has been replaced, it re-encrypts all files with the new key.
 public final class TargetRepair {
 
-  /// What the repair has found.
+  /// The result of the repair.
   ///
-  /// @param states of all snapshots, oldest first
-  /// @param failures what is new or still unknown
-  /// @param hasEarlierKey whether some files are still under a replaced key
+  /// @param states the states of all snapshots, oldest first
+  /// @param failures the problems that are new or still unresolved
+  /// @param hasEarlierKey whether some files are still encrypted with a replaced key
   public record Outcome(List<SnapshotState> states, List<String> failures, boolean hasEarlierKey) {}
 
   private final Repository repository;
@@ -110,8 +110,8 @@ public final class TargetRepair {
     }
   }
 
-  /// Deletes the packs that were read and are wrong, once all that is needed of them is elsewhere.
-  /// Returns whether the table of each remaining pack is known.
+  /// Deletes packs that were read and found corrupt, once everything needed from them is stored
+  /// elsewhere. Returns whether the table of contents of every remaining pack is known.
   private boolean removeLostPacks(Inspection inspection, List<SnapshotState> states) {
     Set<Id128> lost =
         repository.damage().entrySet().stream()
@@ -125,7 +125,8 @@ public final class TargetRepair {
     return repacking.deleteWithoutTable(states, lost::contains);
   }
 
-  /// The packs of a lost index file have got a new one.
+  /// Repairs the index files. A lost one can be deleted, because its packs have been added to a new
+  /// index file.
   private void repairIndex(BlobIndex index, boolean newKey, boolean hasAllTables) {
     for (String file : index.packs().indexFiles()) {
       Integrity found = repository.integrity(file);
@@ -138,8 +139,8 @@ public final class TargetRepair {
     }
   }
 
-  /// A loss that an earlier task has reported does not fail every later run. A file that can't be
-  /// read does, as long as a snapshot may need it.
+  /// Returns the failures to report. A loss that an earlier task reported doesn't fail every later
+  /// run. An unreadable file does, as long as a snapshot may need it.
   private List<String> failures(Inspection inspection, List<SnapshotState> states) {
     boolean damaged = states.stream().anyMatch(SnapshotState::damaged);
     Set<String> fresh = Set.copyOf(inspection.newDamage());

@@ -1,9 +1,10 @@
 package dev.millrace.backup.snapshot;
 
-/// Connects long work with the one who waits for it. Thread-safe.
+/// Lets long-running work report its progress and find out whether it has been cancelled.
+/// Thread-safe.
 public interface TaskProgress {
 
-  /// Says that the work goes on. Throws when it is to stop.
+  /// Signals that the work is still progressing. Throws if it should stop.
   void check();
 
   /// Reports the progress, and does what [#check] does.
@@ -11,13 +12,13 @@ public interface TaskProgress {
   /// @param totalBytes 0 while it is not known
   void at(long doneBytes, long totalBytes);
 
-  /// Throws unless this is still the only writer of the target. It is asked before a snapshot is
-  /// written, and before a file is deleted.
+  /// Throws unless this task is still the target's only writer. Call it before writing a snapshot
+  /// or deleting a file.
   default void requireSoleWriter() {
     check();
   }
 
-  /// Returns the progress of work that shows no figures.
+  /// Returns an instance that only checks for cancellation, and discards the progress figures.
   static TaskProgress of(Runnable check) {
     return new TaskProgress() {
       @Override

@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
-/// Reads a share of the packs and all documents, and checks that every snapshot has all its parts.
-/// It leaves a note of the damage, and changes nothing else.
+/// Verifies a target: it reads all documents and a fraction of the packs, and checks that every
+/// snapshot has all its parts. It updates the damage note, and changes nothing else.
 public final class Verification {
 
   private final Repository repository;
@@ -34,11 +34,12 @@ public final class Verification {
     this.progress = progress;
   }
 
-  /// Reports all that is wrong.
+  /// Runs a verification, and reports every problem.
   ///
-  /// @param percent the share of the packs to read, which are chosen at random
+  /// @param percent the percentage of packs to read, chosen at random
   public BackupReport run(int percent, Path scratch) {
-    // Evenly spaced from a random start, so that the share is exact and each pack gets its turn.
+    // Choose evenly spaced packs from a random start, so that the percentage is exact and every
+    // pack has the same chance.
     var credit = new AtomicInteger(new SecureRandom().nextInt(100));
     return run(
         _ -> credit.updateAndGet(before -> before % 100 + percent) >= 100,
@@ -47,9 +48,9 @@ public final class Verification {
         scratch);
   }
 
-  /// Records the damage that a reader has met, and what it means for each snapshot. Returns the
-  /// first finding, unless an earlier task has noted all. It never fails, so that it can't hide the
-  /// reader's own outcome.
+  /// Records the damage that a reader has encountered, and its effect on each snapshot. Returns the
+  /// first problem, unless an earlier task had already recorded them all. It never fails, so that
+  /// it can't hide the reader's own outcome.
   public Optional<String> afterReading(Path scratch) {
     if (!repository.metDamage()) {
       return Optional.empty();

@@ -12,8 +12,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A few threads that take items from one producer. Each has a state of its own, for its buffers.
-/// They are platform threads, because a target may block for long. The first failure ends the work.
+/// A small thread pool that is fed by one producer. Each thread has its own state, which holds its
+/// buffers. It uses platform threads, because a target may block for a long time. The first failure
+/// stops the work.
 ///
 /// @param <S> the state of a thread
 public final class WorkerPool<S> implements AutoCloseable {
@@ -40,12 +41,12 @@ public final class WorkerPool<S> implements AutoCloseable {
     Stream.generate(newState).limit(THREADS).forEach(states::add);
   }
 
-  /// A pool for work that takes much memory while it waits.
+  /// Creates a pool for work items that use a lot of memory while they are queued.
   public static <S> WorkerPool<S> withShortQueue(Supplier<S> newState) {
     return new WorkerPool<>(newState, 2 * THREADS);
   }
 
-  /// A pool for work that may be over in microseconds.
+  /// Creates a pool for work items that may finish in microseconds.
   static <S> WorkerPool<S> withLongQueue(Supplier<S> newState) {
     return new WorkerPool<>(newState, MAX_PENDING);
   }
@@ -54,7 +55,8 @@ public final class WorkerPool<S> implements AutoCloseable {
   public void submit(Consumer<S> work) {
     rethrow();
     if (!free.tryAcquire()) {
-      // Waiting for one place would wake this thread for each item.
+      // Wait until half the queue is free. Waiting for a single slot would wake this thread for
+      // every item.
       free.acquireUninterruptibly(limit / 2);
       free.release(limit / 2 - 1);
     }

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 
-/// A place that keeps files by name. Thread-safe; calls block.
+/// A place that stores backup files by name. Thread-safe; calls block.
 ///
-/// Failures, all `MillraceException`: NO_SUCH_FILE when the place is not there, DISK_FULL,
-/// ACCESS_DENIED, UNAVAILABLE, IO_ERROR.
+/// All failures are `MillraceException`s: `NO_SUCH_FILE` if the place doesn't exist, `DISK_FULL`,
+/// `ACCESS_DENIED`, `UNAVAILABLE` or `IO_ERROR`.
 public interface BackupTarget {
 
   /// The file that marks a target. An empty mount point lacks it.
@@ -24,12 +24,12 @@ public interface BackupTarget {
   /// An earlier state of a target, and the time until which it stays locked.
   record Earlier(BackupTarget target, long untilMillis) {}
 
-  /// What precedes the name of a file in that of its second copy.
+  /// The prefix that turns a file's name into the name of its second copy.
   String COPIES = "copies/";
 
-  /// The target at an address. Nothing is read or written yet.
+  /// Returns the target at an address, without accessing it.
   ///
-  /// @param variables those of the AWS tools, for an S3 server
+  /// @param variables the AWS tools' environment variables, for an S3 target
   static BackupTarget at(String address, Map<String, String> variables) {
     if (address.contains("://")) {
       return new S3Target(address, variables, Clock.system(), time -> Waits.pause("backup", time));
@@ -48,17 +48,19 @@ public interface BackupTarget {
   /// Creates the folder or the bucket, unless it exists.
   void create();
 
-  /// Gives the name and the size of each file at any depth under a folder, in any order.
+  /// Calls `files` with the name and size of each file at any depth under a folder, in no
+  /// particular order.
   void list(String folder, ObjLongConsumer<String> files);
 
-  /// Reads a part of a file into the beginning of `into`.
+  /// Reads part of a file into the start of `into`.
   ///
-  /// @return the number of bytes, which is less than `length` only when the file ends earlier; -1
-  ///   when there is no such file
-  /// @throws MillraceException IO_ERROR when these bytes can't be read. Others may still be
+  /// @return the number of bytes read, which is less than `length` only at the end of the file; -1
+  ///   if the file doesn't exist
+  /// @throws MillraceException `IO_ERROR` if these bytes can't be read. Other parts of the file may
+  ///   still be readable
   int read(String file, long offset, byte[] into, int length);
 
-  /// Creates or replaces a file. It appears as a whole, and is durable on return.
+  /// Creates or replaces a file atomically. It is durable when this method returns.
   void write(String file, byte[] bytes, int length);
 
   /// Deletes a file, if it exists.
@@ -67,11 +69,12 @@ public interface BackupTarget {
   /// Deletes what interrupted writes have left.
   default void discardPartial() {}
 
-  /// Sets what runs now and then while a call waits for a busy server. It may throw to end the
-  /// call.
+  /// Sets a callback that runs periodically while a call waits for a busy server. It may throw to
+  /// abort the call.
   default void whileWaiting(Runnable check) {}
 
-  /// Creates a bucket, and refuses one that is in the store itself. Returns warnings.
+  /// Checks a new S3 target: it creates the bucket, and rejects one that belongs to this store
+  /// itself. Returns warnings.
   default List<String> inspect(Catalog store) {
     return List.of();
   }
@@ -82,7 +85,8 @@ public interface BackupTarget {
     return Optional.empty();
   }
 
-  /// The target at the time of the oldest version of a file that was replaced and is still locked.
+  /// Returns the target as it was at the time of a file's oldest version that has been replaced but
+  /// is still locked.
   default Optional<Earlier> whileLocked(String file) {
     return Optional.empty();
   }
@@ -93,14 +97,14 @@ public interface BackupTarget {
         code, "backup target " + Text.printable(address()) + ": " + whyAndRemedy);
   }
 
-  /// The failure for a place without the marker.
+  /// Returns the error for a location that has no marker.
   default MillraceException absent() {
     return failure(
         ErrorCode.NO_SUCH_FILE,
         "no backup was found: check the address, and that its disk is plugged in and mounted");
   }
 
-  /// The failure for a place without room.
+  /// Returns the error for a target that is full.
   default MillraceException full() {
     return failure(
         ErrorCode.DISK_FULL,

@@ -23,13 +23,15 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.ObjLongConsumer;
 
-/// A folder. It needs no links, locks, owners or times of files, so exFAT and network shares work.
+/// A backup target in a folder. It doesn't rely on links, locks, file owners or timestamps, so
+/// exFAT and network shares work.
 final class FolderTarget implements BackupTarget {
 
   /// The folder of the files that are being written.
   private static final String PARTIAL = "millrace-partial";
 
-  /// The JDK copies each transfer through native memory of its size, which the thread keeps.
+  /// Limits the size of each read and write, because the JDK copies it through a native buffer of
+  /// that size, which the thread then keeps.
   private static final int TRANSFER_BYTES = 256 << 10;
 
   private final Path root;
@@ -60,7 +62,7 @@ final class FolderTarget implements BackupTarget {
         listEntry(folder + "/" + entry.getFileName(), entry, files);
       }
     } catch (NoSuchFileException | NotDirectoryException _) {
-      // A folder is made with its first file.
+      // A folder is only created with its first file.
     } catch (DirectoryIteratorException e) {
       throw failure(Objects.requireNonNull(e.getCause()));
     } catch (IOException e) {
@@ -146,7 +148,8 @@ final class FolderTarget implements BackupTarget {
     }
   }
 
-  /// Makes the folders above a file, but never the root, which may have gone with its disk.
+  /// Creates a file's parent folders, but never the root, which may be missing because its disk was
+  /// removed.
   private void makeParent(Path file) throws IOException {
     Path folder = Objects.requireNonNull(file.getParent());
     if (!folder.equals(root) && !Files.isDirectory(folder)) {
@@ -154,7 +157,7 @@ final class FolderTarget implements BackupTarget {
       try {
         Files.createDirectory(folder);
       } catch (FileAlreadyExistsException _) {
-        // Another thread has made it.
+        // Another thread has created it.
       }
       syncParent(folder);
     }

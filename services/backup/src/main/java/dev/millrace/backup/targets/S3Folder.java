@@ -16,12 +16,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// The objects of a target at its S3 server. Its failures name the target. Thread-safe.
+/// Access to a target's objects on its S3 server. Errors name the target. Thread-safe.
 ///
-/// @param prefix empty, or with a slash at its end
+/// @param prefix empty, or ending with a slash
 record S3Folder(BackupTarget target, S3Client client, String bucket, String prefix) {
 
-  /// Some servers list the delete markers apart. Versions of the same second keep their order.
+  /// Some servers list delete markers separately, so sort the entries. Versions from the same
+  /// second keep their order.
   private static final Comparator<ListedVersion> NEWEST_FIRST =
       Comparator.comparing(ListedVersion::latest)
           .thenComparingLong(ListedVersion::modifiedMillis)
@@ -50,7 +51,8 @@ record S3Folder(BackupTarget target, S3Client client, String bucket, String pref
     return listing(file).entries().filter(it -> file(it).equals(file)).findFirst();
   }
 
-  /// Gives the versions and delete markers of each such file, the newest first.
+  /// Calls `action` with the versions and delete markers of each file whose name begins with
+  /// `start`, newest first.
   void forEachHistory(String start, Consumer<List<ListedVersion>> action) {
     new ObjectListing(this::require, bucket, prefix + start, true)
         .<List<ListedVersion>>forEachKey(
@@ -71,7 +73,7 @@ record S3Folder(BackupTarget target, S3Client client, String bucket, String pref
     return send(() -> client.document(request));
   }
 
-  /// Throws a refusal.
+  /// Sends a request, and throws if the server refuses it.
   Document require(Request request) {
     Document answer = ask(request);
     if (answer.refusal().isPresent()) {
@@ -80,7 +82,8 @@ record S3Folder(BackupTarget target, S3Client client, String bucket, String pref
     return answer;
   }
 
-  /// After minutes of attempts the failure is IO_ERROR, which a task does not repeat.
+  /// Runs a request. If a server that has responded before still fails after minutes of retries,
+  /// the error becomes `IO_ERROR`, which a task doesn't retry.
   <T> T send(Supplier<T> request) {
     try {
       return request.get();

@@ -18,11 +18,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// The list of the versions that were current after a run. Thread-safe.
+/// A file that lists the object versions that were current after a backup run. Thread-safe.
 ///
-/// Some servers set a version's `LastModified` when its lock is extended. Only there does a target
-/// have inventories. Their locks are never extended, so their own times hold. A time that the
-/// writer states would not do, because an attacker with the key could state any.
+/// Some servers update a version's `LastModified` when its lock is extended, and only targets on
+/// such servers have inventories. An inventory's lock is never extended, so its own timestamp is
+/// reliable. A timestamp supplied by the writer wouldn't do, because an attacker with the key could
+/// forge it.
 record S3Inventory(S3Folder folder) {
   private static final String FILE = "millrace-inventory";
   private static final int ENTRY_BYTES = 16;
@@ -48,7 +49,8 @@ record S3Inventory(S3Folder folder) {
     folder.require(Request.put(folder.path(FILE), Map.of(), Bytes.copyOf(bytes.toByteArray())));
   }
 
-  /// Selects the state at a time: of each file, the newest version that passes the test.
+  /// Returns a predicate that selects the state at a given time: the newest matching version of
+  /// each file.
   Predicate<ListedVersion> asOf(long millis) {
     Predicate<ListedVersion> byTime = it -> it.modifiedMillis() <= millis;
     List<ListedVersion> all =
@@ -61,8 +63,8 @@ record S3Inventory(S3Folder folder) {
     Set<Bytes> entries =
         folder.send(() -> folder.client().send(request, it -> read(it, last.get().sizeBytes())));
     Predicate<ListedVersion> listed = it -> entries.contains(entry(it));
-    // A later run has changed the times of what a prune wrote, but not of what it deleted. Only
-    // the inventory by itself is a whole state then.
+    // If there was a later run, it changed the timestamps of the files that a prune wrote, but not
+    // of those that it deleted. Only the inventory alone then describes a consistent state.
     return last.get().equals(all.getFirst()) ? byTime.or(listed) : listed;
   }
 

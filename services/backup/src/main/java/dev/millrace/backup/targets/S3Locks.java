@@ -23,21 +23,23 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 
-/// The object locks of a target. The bucket's default retention gives their mode and their period.
+/// Manages a target's object locks, whose mode and period come from the bucket's default retention.
 /// Thread-safe.
 ///
-/// The server locks a file when it is written, but later snapshots need it too. So a run extends
-/// every lock to at least one period from then. That takes a request for each file, so the end is
-/// rounded up to a quarter of the period. While it stays the same, only new files need a request.
+/// The server locks a file when it is written, but later snapshots need that file too. Each run
+/// therefore extends every lock to at least one period from now. That takes one request per file,
+/// so the expiry time is rounded up to a quarter of the period. As long as it stays the same, only
+/// new files need a request.
 record S3Locks(S3Folder folder, Clock clock) {
 
-  /// Holds the end of the locks of all files that are older than itself.
+  /// A file that holds the lock expiry time of all files older than itself.
   static final String NOTE = "millrace-locked";
 
   private static final List<String> STARTS =
       List.of("millrace-", "snapshots/", "index/", "packs/", BackupTarget.COPIES);
 
-  /// A lock can't be taken back, so the files of others in the same bucket are left alone.
+  /// Matches the backup's own files. A lock can't be undone, so other files in the same bucket are
+  /// left alone.
   private static final Pattern OWN =
       Pattern.compile(
           "(copies/)?(millrace-(backup|erased)|snapshots/\\d{8}-[0-9a-f]{8}|(index|packs/..)/[0-9a-f]{32})");
@@ -45,15 +47,16 @@ record S3Locks(S3Folder folder, Clock clock) {
   private static final int STEPS = 4;
   private static final int REQUESTS_AT_ONCE = 8;
 
-  /// What the bucket says about object lock.
+  /// The bucket's object lock configuration.
   ///
-  /// @param known false when the key may not read that
+  /// @param known false if the key isn't allowed to read it
   private record Setting(boolean known, boolean enabled, Optional<DefaultRetention> period) {}
 
   /// A version that was replaced or deleted, and is still locked.
   record Replaced(ListedVersion version, long untilMillis) {}
 
-  /// Servers without object lock refuse the question in many ways, or answer with a listing.
+  /// Reads the object lock configuration. Servers without object lock reject the request in various
+  /// ways, or respond with a listing.
   private Setting setting() {
     Document answer = folder.ask(Request.get(folder.bucket(), Map.of("object-lock", "")));
     if (answer.refusal().isPresent()) {
@@ -93,7 +96,7 @@ record S3Locks(S3Folder folder, Clock clock) {
     return warning(setting);
   }
 
-  /// Says why a bucket that may have object lock protects nothing for long.
+  /// Returns a warning if the bucket may have object lock, but won't protect the backup for long.
   Optional<String> warning() {
     return warning(setting());
   }
@@ -109,7 +112,7 @@ record S3Locks(S3Folder folder, Clock clock) {
         : Optional.empty();
   }
 
-  /// Returns whether the server has changed the time of a file with its lock.
+  /// Extends the locks, and returns whether the server changed a file's timestamp as a result.
   private boolean renew(DefaultRetention period, Runnable check) {
     long periodMillis =
         Duration.ofDays(period.years() ? 366L * period.count() : period.count()).toMillis();
@@ -146,7 +149,7 @@ record S3Locks(S3Folder folder, Clock clock) {
     return Bytes.copyOf((XmlWriter.time(untilMillis) + "\n").getBytes(UTF_8));
   }
 
-  /// When the run of a snapshot had extended all locks, or else the time of the snapshot itself.
+  /// Returns when a snapshot's run finished extending the locks, or else the snapshot's own time.
   long endOfRun(long snapshotMillis) {
     return folder.history(NOTE).stream()
         .filter(it -> it.sizeBytes() == note(0).length() && it.modifiedMillis() >= snapshotMillis)
@@ -155,7 +158,8 @@ record S3Locks(S3Folder folder, Clock clock) {
         .orElse(snapshotMillis);
   }
 
-  /// The server refuses to shorten a lock or to weaken its mode. Returns the lock that holds.
+  /// Extends a file's lock, and returns the lock now in effect. The server refuses to shorten a
+  /// lock or weaken its mode.
   private Retention extend(ListedVersion file, Retention wanted) {
     var xml =
         new XmlWriter("Retention")

@@ -40,8 +40,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A bucket of an S3 server, or a prefix in it. As of a time it shows the versions that were
-/// current then, and can only be read.
+/// A backup target in an S3 bucket, or under a prefix in one. When opened as of an earlier time, it
+/// shows the versions that were current then, and is read-only.
 final class S3Target implements BackupTarget {
 
   private static final Pattern RANGE = Pattern.compile("bytes (\\d{1,18})-\\d+/(\\d{1,18})");
@@ -56,7 +56,7 @@ final class S3Target implements BackupTarget {
   @GuardedBy("this")
   private @Nullable Predicate<ListedVersion> state;
 
-  /// The files whose reads have failed for minutes. Further reads of them fail at once.
+  /// The files whose reads have kept failing for minutes. Further reads of them fail immediately.
   private final Map<String, MillraceException> unreadable = new ConcurrentHashMap<>();
 
   /// @param pause waits before a request is repeated
@@ -84,7 +84,8 @@ final class S3Target implements BackupTarget {
     this.asOfMillis = asOf.isEmpty() ? PRESENT : Long.parseLong(asOf);
   }
 
-  /// Shows exactly this version of its file, and the other files as of its time.
+  /// Creates a view that shows exactly this version of its file, and the other files as of that
+  /// version's time.
   private S3Target(S3Target present, ListedVersion version) {
     this.address = present.address;
     this.folder = present.folder;
@@ -162,7 +163,8 @@ final class S3Target implements BackupTarget {
       if (e.code() != ErrorCode.IO_ERROR) {
         throw e;
       }
-      // Readers go on after IO_ERROR, and read the marker to learn whether the whole target fails.
+      // Readers continue after `IO_ERROR`, and read the marker to find out whether the whole target
+      // is failing.
       if (file.equals(MARKER)) {
         throw new MillraceException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()), e);
       }
@@ -171,7 +173,8 @@ final class S3Target implements BackupTarget {
     }
   }
 
-  /// Only the server's own word makes a file missing or short. A proxy answers 404 and 200 too.
+  /// Reads a response. A file counts as missing or short only if the S3 server itself says so,
+  /// because a proxy can return 404 or 200 too.
   private int read(Reply reply, long offset, byte[] into, int length) throws IOException {
     if (reply.refusal().isPresent()) {
       Refusal refusal = reply.refusal().get();
@@ -230,8 +233,8 @@ final class S3Target implements BackupTarget {
     }
   }
 
-  /// Names and ports say nothing through a proxy, and another server may have the same keys. So it
-  /// writes a file, and looks for that in the store.
+  /// Detects a bucket of this store by writing a probe file and looking for it in the catalog. Host
+  /// names and ports prove nothing behind a proxy, and another server may have the same keys.
   @Override
   public List<String> inspect(Catalog store) {
     boolean known = bucketIn(store).isPresent();
@@ -286,8 +289,9 @@ final class S3Target implements BackupTarget {
         .map(until -> new Earlier(new S3Target(this, locked.getLast().version()), until));
   }
 
-  /// After plain deletes, a bucket with versions still has the backup. The advice names the end of
-  /// the newest run, when its locks had changed all the times that they change.
+  /// Returns the error for a missing backup. After plain deletes, a versioned bucket still contains
+  /// it. The advice then suggests the end of the newest run, by which time extending the locks had
+  /// finished changing timestamps.
   @Override
   public MillraceException absent() {
     var newest = new TreeMap<String, Long>();

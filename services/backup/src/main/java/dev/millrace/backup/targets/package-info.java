@@ -1,4 +1,7 @@
-/// The places that take backups: folders, and buckets of S3 servers.
+/// The places where backups are stored. Start with the `BackupTarget` interface, whose `at` method
+/// chooses `FolderTarget` or `S3Target` from the address. An S3 target sends its requests through
+/// `S3Folder`, extends object locks with `S3Locks`, and uses `S3Inventory` to reconstruct earlier
+/// states.
 @NullMarked
 package dev.millrace.backup.targets;
 

@@ -32,26 +32,29 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the audit log. An entry is either committed together with the change that it reports
-/// ([#entry]), or written with others within a second ([#record]). A process that is killed loses
-/// the entries of its last second. [AuditChain] takes the entries from there. Thread-safe.
+/// ([#entry]), or buffered and written within a second ([#record]), so a killed process loses its
+/// last second of buffered entries. [AuditChain] later moves the entries into the hash chain.
+/// Thread-safe.
 public final class Audit implements AutoCloseable {
 
-  /// Entries that wait while the catalog does not answer. Further ones are only counted.
+  /// How many entries are buffered while the catalog is unavailable. Further entries are only
+  /// counted.
   private static final int WAITING_ENTRIES = 50_000;
 
-  /// The most characters of the texts in one record. A character takes at most six bytes of JSON.
+  /// The number of characters of text at which a record is full. A character takes at most six
+  /// bytes in JSON.
   private static final int BATCH_CHARS = 8_000;
 
-  /// The size of the field names, the time and the count of an entry, as characters of six bytes.
+  /// An entry's overhead for field names, time and count, in units of six-byte characters.
   private static final int ENTRY_CHARS = 32;
 
   private static final int COMMAND_BATCHES = 16;
 
-  /// Refusals cost their caller nothing, and need no account. So the log names only this many for
-  /// each user in an hour, and counts the rest.
+  /// How many denials are logged per user and hour; the rest are only counted. Denied requests cost
+  /// their sender nothing, and need no account.
   private static final int HOURLY_REFUSALS = 1_000;
 
-  /// Entries of about the same time, oldest first. The keys sort newest first.
+  /// Entries from about the same time, oldest first. The batches' keys sort newest first.
   record Batch(List<AuditEntry> entries) {}
 
   static final Kind<Batch> BATCHES = new Kind<>("audit", Batch.class, Kind.Access.NONE);
@@ -87,7 +90,8 @@ public final class Audit implements AutoCloseable {
   @GuardedBy("this")
   private boolean closed;
 
-  /// Makes the log for a writer that lives for one command or step, and whose duty no node lists.
+  /// Creates a log writer that lives for only one command or step, and whose background task no
+  /// node lists.
   public static Audit shortLived(Records records, Clock clock, IdSource ids) {
     return new Audit(records, new Duties(clock), ids); // house: its close writes what is left
   }
@@ -103,10 +107,10 @@ public final class Audit implements AutoCloseable {
     return List.of(BATCHES, Block.KIND, AuditChain.ENDS, AuditExpiry.RULE);
   }
 
-  /// Notes what a caller did. It does not block, and does not fail.
+  /// Records a caller's action. It never blocks or fails.
   ///
   /// @param action in lower case with hyphens
-  /// @param subject what it was done to; never a secret
+  /// @param subject the object of the action; never a secret
   public void record(Caller caller, String action, String subject) {
     record(caller, Event.of(action, subject));
   }
@@ -115,7 +119,7 @@ public final class Audit implements AutoCloseable {
     add(now(caller, event));
   }
 
-  /// Notes an event, unless the same caller has caused it before in this hour.
+  /// Records an event, unless the same caller has already caused it in the current hour.
   public synchronized void recordHourly(Caller caller, Event event) {
     Seen seen = now(caller, event);
     long hour = TimeUnit.MILLISECONDS.toHours(seen.firstMillis);
@@ -125,9 +129,9 @@ public final class Audit implements AutoCloseable {
     }
   }
 
-  /// Notes that a caller was refused.
+  /// Records that a caller was denied access.
   ///
-  /// @param attempt such as `read`
+  /// @param attempt the attempted action, such as `read`
   /// @param place `BUCKET/KEY`
   public synchronized void refused(Caller caller, String attempt, String place) {
     long hour = TimeUnit.MILLISECONDS.toHours(clock.currentMillis());
@@ -142,7 +146,7 @@ public final class Audit implements AutoCloseable {
     }
   }
 
-  /// An entry as a change, to be committed together with the change that it reports.
+  /// Returns an entry as a record change, to be committed together with the change that it reports.
   public RecordChange entry(Caller caller, String action, String subject) {
     return batch(List.of(now(caller, Event.of(action, subject))));
   }
@@ -172,7 +176,7 @@ public final class Audit implements AutoCloseable {
     added.signal();
   }
 
-  /// Writes the entries that wait. Those that can't be written wait again.
+  /// Writes the buffered entries. Entries that can't be written go back into the buffer.
   public void flush() {
     writing.lock();
     try {
@@ -244,7 +248,7 @@ public final class Audit implements AutoCloseable {
     return json;
   }
 
-  /// The beginning of the keys of batches whose newest entry has this time.
+  /// The key prefix of batches whose newest entry has this time.
   static String keyOf(long millis) {
     return Text.hex(Long.MAX_VALUE - Math.max(0, millis));
   }

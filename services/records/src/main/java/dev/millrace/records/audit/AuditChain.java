@@ -16,18 +16,18 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Moves the batches that gateways have written into the hash chain, and deletes its oldest blocks.
-/// Each step is one command with a condition on the ends of the chain. So any number of processes
-/// can do this at once, and every checkpoint of the catalog has a whole chain. Thread-safe. See
-/// decision 104.
+/// Moves the batches that gateways have written into the audit log's hash chain, and deletes the
+/// chain's oldest blocks. Each step is one command that is conditional on the chain's ends. Any
+/// number of processes can therefore run it concurrently, and every catalog checkpoint contains a
+/// consistent chain. Thread-safe. See decision 104.
 public final class AuditChain {
   /// This many of the largest batches fit into one command.
   static final int STEP_BATCHES = 25;
 
-  /// The ends of the chain, under the empty key.
+  /// The two ends of the chain, stored under the empty key.
   ///
   /// @param deleted the number of the newest block that was deleted
-  /// @param hash of block `last`
+  /// @param hash the hash of block `last`
   record Ends(long deleted, long last, String hash, long newestMillis) {
     static final Ends EMPTY = new Ends(0, 0, "", 0);
   }
@@ -65,12 +65,13 @@ public final class AuditChain {
     }
   }
 
-  /// Adds all batches, oldest first.
+  /// Appends all batches to the chain, oldest first.
   ///
-  /// @return the number of their entries
+  /// @return the number of entries appended
   public long extend() {
     long entries = 0;
-    // Batches can be listed only from the newest. The stack leads back from the last page.
+    // Batches can be listed only newest first, so stack the page cursors and work back from the
+    // last page.
     Deque<Optional<String>> cursors = new ArrayDeque<>(List.of(Optional.empty()));
     while (!cursors.isEmpty()) {
       entries +=
@@ -112,9 +113,9 @@ public final class AuditChain {
     records.change(changes);
   }
 
-  /// Deletes blocks from the oldest on, up to the first that has an entry of this time or later.
+  /// Deletes the oldest blocks, stopping at the first that has an entry at or after this time.
   ///
-  /// @return the number of their entries
+  /// @return the number of entries deleted
   long deleteBefore(long millis) {
     long total = 0;
     for (long step; (step = Records.retrying(() -> deleteSome(millis))) > 0; ) {
@@ -129,7 +130,8 @@ public final class AuditChain {
     List<RecordChange> changes = new ArrayList<>();
     long entries = 0;
     long deleted = ends.deleted;
-    // A missing block is passed only on the way to an old one, so that a verification finds it.
+    // Skip a missing block only on the way to a later expired one, so that verification still
+    // detects the gap.
     for (long next = deleted + 1; next <= ends.last && changes.size() < STEP_BATCHES; next++) {
       Optional<Row<Block>> block = records.get(Block.KIND, Block.keyOf(next));
       if (block.isPresent()) {

@@ -18,7 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// Deletes old entries of the audit log, on request and by the rule. Thread-safe.
+/// Deletes old audit log entries, on request or according to the retention rule. Thread-safe.
 public final class AuditExpiry {
   /// The rule is stored under the empty key.
   static final Kind<AuditRule> RULE =
@@ -31,7 +31,7 @@ public final class AuditExpiry {
   private final AuditChain chain;
   private final Clock clock;
 
-  /// @param clock decides what is old
+  /// @param clock determines the age of entries
   public AuditExpiry(Records records, Audit audit, Clock clock) {
     this.records = records;
     this.audit = audit;

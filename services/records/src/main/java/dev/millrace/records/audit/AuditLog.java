@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Reads the audit log in steps, newest first: the batches that could not join the chain, and then
-/// the chain. Thread-safe.
+/// Reads the audit log in pages, newest first: first any batches that couldn't be added to the
+/// chain, and then the chain. Thread-safe.
 final class AuditLog {
-  /// Begins the cursors in the chain. All others are keys of batches.
+  /// The prefix of cursors that point into the chain. All other cursors are batch keys.
   private static final String IN_CHAIN = "block-";
 
   /// A batch or a block.
   ///
-  /// @param cursor leads to what is older
-  /// @param newestMillis no entry here or further on is later
+  /// @param cursor the cursor from which to read older parts
+  /// @param newestMillis an upper bound on the time of the entries in this and all older parts
   /// @param entries newest first
   record Part(String cursor, long newestMillis, List<AuditEntry> entries) {}
 

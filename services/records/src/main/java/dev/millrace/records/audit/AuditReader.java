@@ -18,7 +18,7 @@ import java.util.Optional;
 /// The operations that read and verify the audit log. Thread-safe.
 public final class AuditReader {
 
-  /// The most steps of one request, which bounds a search for a rare user.
+  /// The maximum number of pages that one request reads, which bounds a search for a rare user.
   private static final int STEPS = 40;
 
   private final Records records;

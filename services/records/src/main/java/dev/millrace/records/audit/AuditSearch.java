@@ -8,17 +8,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Finds entries of the audit log whose times are known, without reading the rest. The blocks are
-/// roughly in the order of time, so it bisects the chain and then looks to both sides. It serves
-/// one request, and is not thread-safe.
+/// Finds audit log entries whose times are known, without reading the whole log. The blocks are
+/// only roughly in time order, so it does a binary search of the chain and then scans in both
+/// directions. An instance serves one request, and isn't thread-safe.
 public final class AuditSearch {
   /// How far the clock of a gateway may be from that of the catalog.
   private static final long MARGIN_MILLIS = 60_000;
 
-  /// The most blocks on each side of a time.
+  /// How many blocks are scanned on each side of a time.
   private static final int REACH = 100;
 
-  /// The most blocks that one request keeps in memory.
+  /// How many blocks one request caches.
   private static final int CACHED_BLOCKS = 500;
 
   private final Records records;
@@ -36,7 +36,7 @@ public final class AuditSearch {
     this.ends = chain.ends().value();
   }
 
-  /// The wanted entry from the block that is nearest to a time.
+  /// Finds a matching entry in the blocks around a time, nearest block first.
   public Optional<AuditEntry> near(long millis, Predicate<AuditEntry> wanted) {
     long start = firstBlockFrom(millis);
     boolean[] passed = new boolean[2];

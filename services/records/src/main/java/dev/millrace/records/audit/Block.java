@@ -9,11 +9,12 @@ import dev.millrace.model.Sha256;
 import dev.millrace.records.Kind;
 import java.util.List;
 
-/// A link of the audit log's hash chain. Blocks are numbered from 1, and their keys sort newest
+/// One block of the audit log's hash chain. Blocks are numbered from 1, and their keys sort newest
 /// first.
 ///
-/// @param previous the hash of the block before it; empty for the first
-/// @param newestMillis the latest time in this block and all before it, at which a search can stop
+/// @param previous the hash of the previous block, or an empty string for the first
+/// @param newestMillis the latest time in this and all earlier blocks, which tells a search when to
+///   stop
 /// @param entries oldest first
 record Block(String previous, long newestMillis, List<AuditEntry> entries) {
   static final Kind<Block> KIND = new Kind<>("audit-block", Block.class, Kind.Access.NONE);

@@ -25,13 +25,13 @@ final class ChainCheck {
   private final List<String> problems = new ArrayList<>();
   private final List<String> unproven = new ArrayList<>();
 
-  /// The block that a person has noted, or 0.
+  /// The block number from the head that the user saved earlier, or 0.
   private final long notedNumber;
 
   private final String notedHash;
   private long entries;
 
-  /// @param head of an earlier verification
+  /// @param head the head that an earlier verification printed
   ChainCheck(Records records, Optional<String> head) {
     Matcher noted = HEAD.matcher(head.orElse("0:").strip());
     if (!noted.matches()) {
@@ -88,7 +88,8 @@ final class ChainCheck {
     }
   }
 
-  /// Returns the number of the newest deleted block, which can grow meanwhile.
+  /// Checks all blocks, and returns the number of the newest deleted block, which may grow during
+  /// the walk.
   private long walk(AuditChain.Ends ends) {
     Optional<String> expected = Optional.of(ends.hash());
     for (long number = ends.last();

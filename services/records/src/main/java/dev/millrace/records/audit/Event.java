@@ -9,7 +9,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/// What a caller did. The fields are those of an entry of the audit log.
+/// An action to be audited. The fields correspond to those of an audit log entry.
 public record Event(
     String action,
     String subject,
@@ -21,7 +21,8 @@ public record Event(
   static final String MOVE = "move";
   static final String RUN = "run";
 
-  /// Lists further inputs of a job, when its first entry has no room for them.
+  /// The action of the extra entries that list a job's inputs when they don't fit into its first
+  /// entry.
   static final String RUN_INPUTS = "run-inputs";
 
   private static final int SUBJECT_CHARS = 2_200;
@@ -37,9 +38,9 @@ public record Event(
     return new Event(action, subject, List.of(), Optional.empty(), Optional.empty());
   }
 
-  /// The bytes of a version were read.
+  /// Returns the event for reading a version's bytes.
   ///
-  /// @param producer the job that made the version
+  /// @param producer the job that created the version
   public static Event download(ObjectRef version, Optional<JobId> producer) {
     return new Event(DOWNLOAD, version.toString(), List.of(), Optional.empty(), producer);
   }
@@ -73,7 +74,8 @@ public record Event(
         Optional.empty());
   }
 
-  /// A job was started. The log outlasts the record of a job, so the events name all its inputs.
+  /// Returns the events for starting a job. They list all its inputs, because the log outlives the
+  /// job's record.
   ///
   /// @param output `BUCKET/KEY`
   public static List<Event> run(JobId job, String subject, List<ObjectRef> inputs, String output) {
@@ -97,7 +99,7 @@ public record Event(
     return events;
   }
 
-  /// The length of its texts.
+  /// The total length of the event's subject, target and sources.
   int chars() {
     int chars = subject.length() + target.orElse("").length();
     for (String source : sources) {

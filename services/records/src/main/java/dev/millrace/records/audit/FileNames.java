@@ -19,7 +19,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Finds the other names of files, from the catalog's records of whole moves. Not thread-safe.
+/// Finds files' earlier and later names, from the catalog's records of moves that took a file's
+/// whole history. Not thread-safe.
 final class FileNames {
   /// A name that a file had for a time.
   record Span(String path, String via, long fromMillis, long toMillis) {}
@@ -59,7 +60,8 @@ final class FileNames {
         .ifPresent(move -> followOn(move, via));
   }
 
-  /// Finds the later names of what a job has written to a name, or into a folder of that name.
+  /// Finds the later names of a job's output, which was written to `path` or into a folder with
+  /// that name.
   void followOutput(String path, JobId job, String via) {
     Stream.of(path, path + "/")
         .flatMap(name -> scope(name).stream())
@@ -114,7 +116,7 @@ final class FileNames {
     }
   }
 
-  /// A long history has several records.
+  /// Whether two records belong to the same move. Moving a long history writes several records.
   private static boolean sameCommit(FormerName one, FormerName other) {
     return one.timeMillis() == other.timeMillis() && one.to().equals(other.to());
   }
@@ -125,7 +127,8 @@ final class FileNames {
     found.accept(span);
   }
 
-  /// How a folder is connected with the files, if one of them was in it at this time.
+  /// If one of the traced files was in this folder at this time, returns how that name relates to
+  /// the file.
   Optional<String> viaFolder(String folder, long millis) {
     return spans.tailMap(folder).entrySet().stream()
         .takeWhile(it -> folder.endsWith("/") && it.getKey().startsWith(folder))

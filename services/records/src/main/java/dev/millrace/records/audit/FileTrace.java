@@ -22,16 +22,19 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Selects the entries about a file or a folder. It follows the bytes through the log: back to the
-/// names from which they were copied or moved, and on to their copies and to the results of jobs
-/// that read them. In doubt it selects an entry. Immutable once it is made.
+/// Selects the audit log entries that concern a file or folder. It traces the data through the log:
+/// backwards to the names that it was copied or moved from, and forwards to its copies and to the
+/// results of jobs that read it. If in doubt, it selects an entry. Immutable once constructed.
+///
+/// For example, if `inbox/a` was copied to `lab/a`, and a job then read `lab/a`, the trace of
+/// `lab/a` includes earlier downloads of `inbox/a` and later downloads of the job's result.
 final class FileTrace {
   private static final int MAX_NAMES = 100_000;
   private static final Pattern VERSION = Pattern.compile("@([0-9a-f]{32})$");
   private static final Pattern JOB =
       Pattern.compile("(?:^job |\\.results/|\\.logs/)([0-9a-f]{32})");
 
-  /// The files that sum up the analyses in their folder.
+  /// Matches the files that summarize the analyses in their folder.
   private static final Pattern SUMMARY = Pattern.compile("(?s).*/(?:cohort\\.csv|report\\.json)");
 
   /// The actions whose subject is the name of one file.
@@ -51,9 +54,9 @@ final class FileTrace {
     }
   }
 
-  /// Another name had the bytes for a time.
+  /// A period during which another name held the traced data.
   ///
-  /// @param version absent for any
+  /// @param version the version that held it, or empty for any
   private record Alias(String via, long fromMillis, long toMillis, Optional<String> version) {
     boolean covers(Name name, long millis) {
       return (version.isPresent() && name.version.isPresent())
@@ -70,10 +73,11 @@ final class FileTrace {
   private final Map<String, List<Alias>> outputs = new HashMap<>();
   private final Set<String> jobs = new HashSet<>();
 
-  /// The jobs of which only some outputs are made from the file, each with the names of these.
+  /// The jobs of which only some outputs derive from the file, mapped to those outputs' names.
   private final Map<String, Set<String>> ownOutputs = new HashMap<>();
 
-  /// The folders that have the result of an analysis of the file, each with the time of the first.
+  /// The folders that contain an analysis result for the file, mapped to the time of the first
+  /// result.
   private final Map<String, Long> analysed = new HashMap<>();
 
   private final FileNames otherNames;
@@ -90,9 +94,10 @@ final class FileTrace {
             "(?:^| )" + Pattern.quote(file) + (file.endsWith("/") ? "" : "(?:$|[/@, ])"));
   }
 
-  /// Reads the whole log, and then the parts with copies and jobs again from the oldest on.
+  /// Builds a trace. It reads the whole log from newest to oldest, and then rereads the parts with
+  /// copies and jobs from oldest to newest.
   ///
-  /// @param file `BUCKET/KEY`, which also stands for a folder of that name, or `BUCKET/PREFIX/`
+  /// @param file `BUCKET/KEY`, which also matches a folder with that name, or `BUCKET/PREFIX/`
   static FileTrace of(String file, AuditLog log, Versions versions) {
     var trace = new FileTrace(file, versions);
     Stream.of(file, trace.folder).distinct().forEach(trace.otherNames::follow);
@@ -187,7 +192,8 @@ final class FileTrace {
     otherNames.followOutput(name.path, JobId.parse(job), alias.via);
   }
 
-  /// The list of analyses and the summaries of each folder above a result show its figures.
+  /// Records that every folder above an analysis result exposes its figures, through the list of
+  /// analyses and the folder's summaries.
   private void noteFigures(String result, long millis) {
     withFolders(result).forEach(path -> analysed.merge(path + "/", millis, Math::min));
   }
@@ -227,7 +233,7 @@ final class FileTrace {
     names.computeIfAbsent(name.path, _ -> new ArrayList<>()).add(alias);
   }
 
-  /// The entry, if it is about the file. Of its sources only those remain that are.
+  /// Returns the entry if it concerns the file, keeping only those of its sources that do.
   Optional<AuditEntry> select(AuditEntry entry) {
     return via(entry)
         .map(via ->
@@ -248,7 +254,8 @@ final class FileTrace {
     return entry.sources().stream().filter(it -> via(it, entry).isPresent()).toList();
   }
 
-  /// What an entry has to do with the file: the empty text when it names the file itself.
+  /// Describes how an entry relates to the file. The string is empty if the entry names the file
+  /// itself, and absent if it is unrelated.
   private Optional<String> via(AuditEntry entry) {
     if (entry.action().equals("read-backup")) {
       return Optional.of("a backup, which may hold it");
@@ -314,7 +321,7 @@ final class FileTrace {
         via = Optional.empty();
       }
     }
-    // A download names the job that made its file, and a put makes a file of its own.
+    // A download names the job that created its file, and a put creates an unrelated file.
     if (entry.action().equals(Event.DOWNLOAD) || entry.action().equals("put")) {
       return via;
     }
@@ -326,7 +333,8 @@ final class FileTrace {
     return via;
   }
 
-  /// The report of one recording has a job, and the totals of several have none.
+  /// Distinguishes a single recording's report, which a job created, from the totals of several,
+  /// which have no job.
   private static boolean isOutputOfJob(AuditEntry entry) {
     return entry.action().equals(Event.DOWNLOAD) && entry.job().isPresent();
   }
@@ -343,7 +351,8 @@ final class FileTrace {
     return path.equals(file) || path.startsWith(folder);
   }
 
-  /// Whether a subject in words names the file. Release 0.2 wrote the inputs of a job as `PREFIX*`.
+  /// Whether an entry's free-text subject mentions the file. Release 0.2 wrote a job's inputs as
+  /// `PREFIX*`.
   private boolean mentions(AuditEntry entry) {
     return mention.matcher(entry.subject()).find()
         || (entry.action().equals(Event.RUN)

@@ -11,12 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Tells which outputs of a job hold something of some of its inputs. The log does not have that,
-/// so it asks the catalog. A job that is forgotten leaves a doubt. Not thread-safe.
+/// Determines which of a job's outputs derive from certain inputs. The audit log doesn't record
+/// this, so it asks the catalog. If the job's record has been deleted, the result is unknown. Not
+/// thread-safe.
 final class JobOutputs {
   private final Versions versions;
 
-  // The entries of one job follow each other.
+  // Cache the last spec, because a job's entries are consecutive.
   private Optional<JobId> last = Optional.empty();
   private Optional<JobSpec> lastSpec = Optional.empty();
 
@@ -24,10 +25,10 @@ final class JobOutputs {
     this.versions = versions;
   }
 
-  /// The paths of the outputs of these inputs, below the job's output. Absent when all outputs may
-  /// have read one of them.
+  /// Returns the paths of the outputs that derive from these inputs, relative to the job's output.
+  /// Empty if any output may derive from them.
   ///
-  /// @param inputs as the log names them
+  /// @param inputs in the form that the log uses
   Optional<List<String>> of(JobId job, Set<String> inputs) {
     return spec(job)
         .filter(spec -> spec.program().settings().each())

@@ -17,13 +17,13 @@ import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// The changes to the files of a bucket, in the order of their commits. Each subscriber has a
-/// durable cursor, and entries stay until all cursors have passed them, or until the feed has
-/// [FeedEntry#CAPACITY] later ones. A feed belongs to the name of its bucket, so it goes on when
-/// the bucket is deleted and made again. Thread-safe. See decision 121.
+/// A bucket's change feed, which lists the changes to its files in commit order. Each subscriber
+/// has a durable cursor. An entry is kept until all cursors have passed it, or until the feed has
+/// [FeedEntry#CAPACITY] newer entries. A feed belongs to the bucket's name, so it continues if the
+/// bucket is deleted and recreated. Thread-safe. See decision 121.
 public final class Feed {
-  /// @param position of the last entry that the subscriber has finished with
-  /// @param expiresMillis present for a subscriber that ends with its process
+  /// @param position the position of the last entry that the subscriber has processed
+  /// @param expiresMillis present for a subscriber that lasts only as long as its process
   record Cursor(long position, Optional<Long> expiresMillis) {}
 
   record Enabled() {}
@@ -35,10 +35,11 @@ public final class Feed {
   private static final Kind<Enabled> ENABLED =
       new Kind<>(FeedEntry.ENABLED, Enabled.class, Kind.Access.NONE);
 
-  /// Entries that follow a position.
+  /// The entries that follow a position.
   ///
-  /// @param missed how many entries before these were dropped unread
-  /// @param end the position from which to go on. Erased entries count, but are not in `entries`
+  /// @param missed how many earlier entries were dropped unread
+  /// @param end the position from which to continue. Erased entries count towards it, but aren't in
+  ///   `entries`
   public record Batch(List<FeedEntry> entries, long missed, long end) {}
 
   private final Catalog catalog;
@@ -55,10 +56,10 @@ public final class Feed {
     return List.of(CURSORS, ENABLED);
   }
 
-  /// Returns the changes by which a subscriber gets every entry from this moment on. One that
-  /// exists keeps its cursor. The caller commits them.
+  /// Returns the changes that subscribe to all entries from now on, for the caller to commit. An
+  /// existing subscriber keeps its cursor.
   ///
-  /// @throws MillraceException UNSUPPORTED until the upgrade of a cluster is finished
+  /// @throws MillraceException UNSUPPORTED until the cluster's upgrade is finished
   public List<RecordChange> subscription(String subscriber) {
     records.requireFormat(FeatureFormat.INDEXES);
     return cursor(subscriber).isPresent()
@@ -67,7 +68,8 @@ public final class Feed {
             enabling(), CURSORS.create(key(subscriber), new Cursor(head(), Optional.empty())));
   }
 
-  /// Sets the cursor of a subscriber that [#expire] removes unless this is called again in time.
+  /// Sets a temporary subscriber's cursor, which [#expire] removes unless this method is called
+  /// again in time.
   public void subscribeUntil(String subscriber, long position, long expiresMillis) {
     records.requireFormat(FeatureFormat.INDEXES);
     records.change(
@@ -106,7 +108,7 @@ public final class Feed {
   /// Stops the feed if it has no cursor, and trims it.
   public void stopIfUnused() {
     Records.retry(() -> {
-      // Each subscription rewrites this record, so one that comes between is noticed.
+      // Every subscription rewrites this record, so a concurrent one causes a conflict.
       Optional<Row<Enabled>> enabled = records.get(ENABLED, bucket.value());
 
       if (enabled.isPresent() && !records.any(CURSORS, key(""))) {
@@ -179,7 +181,7 @@ public final class Feed {
             .map(record -> RecordChange.delete(FeedEntry.KIND, record.key())));
   }
 
-  /// Empties the selected entries, so that their names are gone.
+  /// Blanks the selected entries, so that the file names in them are gone.
   public void erase(Predicate<FeedEntry> selected) {
     change(
         stored()

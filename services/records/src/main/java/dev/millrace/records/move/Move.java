@@ -8,12 +8,12 @@ import dev.millrace.records.Versions;
 import java.util.List;
 import java.util.Optional;
 
-/// A move, as its participants see it.
+/// A move of files or folders, as its participants see it.
 ///
-/// @param caller who has asked for it, with the present rights
-/// @param leaveRights whether rights stay with the old names
-/// @param skips whether a file stays when another one has its new name
-/// @param cutoff of the confirmed preview, if there was one
+/// @param caller the user who requested it, with their current permissions
+/// @param leaveRights whether permissions stay with the old names
+/// @param skips whether a file stays in place if its new name is taken
+/// @param cutoff the cutoff of the confirmed preview, if there was one
 public record Move(
     Caller caller,
     List<Renamed> renames,
@@ -24,7 +24,8 @@ public record Move(
     renames = List.copyOf(renames);
   }
 
-  /// The caller with all rights. Those were checked when the move began, and may have followed it.
+  /// Returns the caller with all permissions. The real permissions were checked when the move
+  /// began, and may since have moved with the files.
   public Caller unchecked() {
     return new Caller(
         caller.id(), caller.name(), Role.ADMINISTRATOR, false, List.of(), caller.address());
@@ -38,8 +39,8 @@ public record Move(
     return renames.stream().map(Renamed::to).toList();
   }
 
-  /// The new name of a file or a folder. Absent when it does not move. A bucket never does, even
-  /// when all its files leave it.
+  /// Returns the new name of a file or folder, or empty if it doesn't move. A bucket never moves,
+  /// even if all its files leave it.
   public Optional<KeyScope> target(KeyScope name) {
     return renames.stream()
         .filter(rename -> !name.path().isEmpty() && rename.from().covers(name))

@@ -6,30 +6,33 @@ import dev.millrace.model.catalog.RecordChange;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A subject whose records name files or folders, and follow them. Any gateway may take the next
-/// step of a move, and two may try at once. So a participant keeps no state, and is thread-safe.
+/// A feature whose records refer to files or folders by name, and must be updated when those move.
+/// Any gateway may take a move's next step, and two may try at once, so a participant must be
+/// stateless and thread-safe.
 public interface MoveParticipant {
-  /// Says what follows, and what can't. It changes nothing, and may refuse the move by throwing.
+  /// Describes what will move with the files, and what can't. It changes nothing, and may reject
+  /// the move by throwing.
   List<Effect> plan(Move move);
 
-  /// Further files and folders that go along, where the caller may move them. They can conflict
-  /// like any other.
+  /// Additional files and folders to move along, if the caller is allowed to move them. They can
+  /// conflict like any other.
   default List<Renamed> companions(Move move) {
     return List.of();
   }
 
-  /// What the store has made of the files, and moves along whatever the caller's rights. It is
-  /// asked again for what these renames move.
+  /// Files that the store has derived from the moved files, and moves along regardless of the
+  /// caller's permissions. It is called again for the files that these renames move.
   default Stream<Renamed> derived(Move move) {
     return Stream.empty();
   }
 
-  /// The moves that the store will make because of this one. The plan names their effects too.
+  /// The further moves that the store will make as a result of this one. The plan includes their
+  /// effects too.
   default Stream<Move> consequences(Move move) {
     return Stream.empty();
   }
 
-  /// What [#plan] will say when a consequence is due.
+  /// Predicts what [#plan] will return when a consequent move is made.
   default List<Effect> foresee(Move consequence) {
     return plan(consequence);
   }
@@ -37,12 +40,13 @@ public interface MoveParticipant {
   /// Runs before the first key moves. It must be idempotent, because a crash repeats it.
   default void begin(Move move) {}
 
-  /// The changes that are committed together with some keys. It is asked again when a condition
-  /// fails, and with fewer keys when the changes are too many for one command.
+  /// Returns the changes to commit together with a batch of keys. It is called again if a condition
+  /// fails, and with fewer keys if the changes don't fit into one command.
   default List<RecordChange> follow(Move move, List<MovedKey> keys) {
     return List.of();
   }
 
-  /// Runs after the last key, and must be idempotent too. Some keys may have stayed.
+  /// Runs after the last key has been processed, and must also be idempotent. Some keys may not
+  /// have moved.
   default void finish(Move move) {}
 }

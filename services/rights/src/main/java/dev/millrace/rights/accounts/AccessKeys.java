@@ -29,14 +29,15 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Makes, finds and ends the access keys for S3. Thread-safe.
+/// Creates, looks up and revokes S3 access keys. Thread-safe.
 final class AccessKeys {
-  /// The most keys of one account, without the temporary ones. A listing shows as many of those.
+  /// The maximum number of permanent keys per account. A listing also shows at most this many
+  /// temporary keys.
   private static final int MAX_KEYS = 100;
 
   private static final int ID_BYTES = 9;
 
-  /// An id can't have the characters that divide the header of a signature.
+  /// A key id must not contain the characters that delimit the fields of a signature header.
   private static final Pattern ID = Pattern.compile("[!-~&&[^/,]]{3,128}");
 
   private static final Pattern SECRET = Pattern.compile("\\P{Cntrl}{8,256}");
@@ -87,7 +88,7 @@ final class AccessKeys {
     exports.add("access-keys", StoredKey.LASTING, AccessKey.class, row -> List.of(view(row)));
   }
 
-  /// Finds a key for [S3Access#key]. Its caller has no address yet.
+  /// Finds a key for [S3Access#key]. The returned key's caller has no client address yet.
   S3Access.Key find(String id) {
     return stored(id)
         .filter(this::valid)
@@ -120,7 +121,8 @@ final class AccessKeys {
         : Optional.empty();
   }
 
-  /// A key ends with its parent, also when that id is chosen again.
+  /// Whether a key is unexpired and its parent key, if any, is still valid. A new key that reuses
+  /// the parent's id doesn't count as the parent.
   boolean valid(StoredKey key) {
     return !key.expired(parts.clock().currentMillis())
         && (key.parent().isEmpty()
@@ -131,7 +133,7 @@ final class AccessKeys {
                 .isPresent());
   }
 
-  /// The changes that end the keys of an account.
+  /// Returns the changes that revoke all of an account's keys.
   static List<RecordChange> endAll(Records records, Account account) {
     return Stream.concat(
             of(records, StoredKey.LASTING, account).map(row -> StoredKey.LASTING.delete(row.key())),
@@ -183,10 +185,10 @@ final class AccessKeys {
     }
   }
 
-  /// The changes that give an account this key, in place of its key with the same id. Empty when it
-  /// has the key.
+  /// Returns the changes that give an account this key, replacing its existing key with the same
+  /// id. The list is empty if the account already has exactly this key.
   ///
-  /// @throws MillraceException RECORD_EXISTS when another account has the id
+  /// @throws MillraceException RECORD_EXISTS if the id belongs to another account
   List<RecordChange> setting(Caller caller, Account account, ChosenKey wanted) {
     check(wanted);
     wanted.key().policy().ifPresent(policies::checkOfKey);
@@ -223,7 +225,7 @@ final class AccessKeys {
     return records.get(StoredKey.LASTING, id);
   }
 
-  /// The administrator who has a key with this id and without limits.
+  /// Finds the administrator who owns the key with this id, provided that the key is unrestricted.
   Optional<Row<Account>> administratorWith(String id) {
     return stored(id)
         .filter(key -> !key.limited())
@@ -277,8 +279,8 @@ final class AccessKeys {
             .formatted(id, before.user(), id));
   }
 
-  /// The changes that delete the other expired keys of an account. Fails with TOO_LARGE when too
-  /// many remain.
+  /// Returns the changes that delete an account's expired keys, other than `newId`. Fails with
+  /// TOO_LARGE if too many keys remain.
   private List<RecordChange> makeRoom(Account account, String newId) {
     List<Row<StoredKey>> others =
         of(records, StoredKey.LASTING, account).filter(row -> !row.key().equals(newId)).toList();

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// An account as it is stored, under its id. The fields from `fullName` on need format 9.
+/// The stored form of an account, keyed by its id. The fields from `fullName` on require format 9.
 ///
 /// @param id 16 random hexadecimal digits
-/// @param external absent for a local account
+/// @param external the link to a directory or provider identity, or empty for a local account
 record Account(
     String id,
     String name,
@@ -26,15 +26,15 @@ record Account(
     Optional<SecondFactor> secondFactor) {
   static final Kind<Account> KIND = new Kind<>("user", Account.class, Kind.Access.ACCOUNTS);
 
-  /// The id of an account, under its name.
+  /// An index entry that maps an account's name to its id.
   record Name(String id) {
     static final Kind<Name> KIND = new Kind<>("user-name", Name.class, Kind.Access.ACCOUNTS);
 
-    /// The id of an account, under its [#alias].
+    /// The index that maps an account's [#alias] to its id.
     static final Kind<Name> ALIAS = new Kind<>("user-alias", Name.class, Kind.Access.ACCOUNTS);
   }
 
-  /// An enabled user without a password and without rights.
+  /// Creates an enabled user with no password and no permissions.
   static Account of(String id, String name, long createdMillis) {
     return new Account(
         id,
@@ -52,12 +52,13 @@ record Account(
         Optional.empty());
   }
 
-  /// Whether its sessions, tokens, keys and links work.
+  /// Whether the account is neither disabled nor suspended, so that its sessions, tokens, keys and
+  /// links work.
   boolean active() {
     return enabled && external.filter(ExternalLink::suspended).isEmpty();
   }
 
-  /// Whether its person signs in at an OpenID provider, so that Millrace sees no password.
+  /// Whether the user signs in through an OpenID provider, so that Millrace never sees a password.
   boolean atProvider() {
     return external.filter(link -> !link.ldap()).isPresent();
   }
@@ -66,19 +67,21 @@ record Account(
     return secondFactor.filter(SecondFactor::confirmed).isPresent();
   }
 
-  /// Whether the account is an administrator that gets in while a directory or a provider is down.
+  /// Whether this is an administrator who can still sign in while the directory or provider is
+  /// down.
   boolean localAdministrator() {
     return enabled && role == Role.ADMINISTRATOR && passwordHash.isPresent();
   }
 
-  /// Whether a person proves in the same way to own this account and the other one.
+  /// Whether both accounts have the same password, second-factor requirement and external identity.
   boolean signsInLike(Account other) {
     return passwordHash.equals(other.passwordHash)
         && hasSecondFactor() == other.hasSecondFactor()
         && external.map(ExternalLink::alias).equals(other.external.map(ExternalLink::alias));
   }
 
-  /// What finds it at a sign-in, beside its name: its link, or the address of a local account.
+  /// The secondary key by which a sign-in finds this account: its external identity, or a local
+  /// account's e-mail address.
   Optional<String> alias() {
     return external.map(ExternalLink::alias).or(() -> email.map(Profiles::folded));
   }

@@ -74,7 +74,8 @@ record AccountLinks(
     return new AccountOperations.Users(moved);
   }
 
-  /// The groups of an earlier link stay noted, so that the next sign-in can end them.
+  /// Links an account to a new identity. The groups from any earlier link are kept, so that the
+  /// next sign-in can remove those memberships.
   private User relink(Caller caller, String name, ExternalLink to) {
     return directory.view(
         users.update(
@@ -94,7 +95,8 @@ record AccountLinks(
             }));
   }
 
-  /// The address came from outside, and would become a name for signing in, so it is removed.
+  /// Converts a linked account to a local one. Its e-mail address is removed, because it came from
+  /// the external source and would become a sign-in name.
   private User unlink(Caller caller, String name) {
     return directory.view(
         users.update(

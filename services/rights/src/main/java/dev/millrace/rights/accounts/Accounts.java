@@ -33,12 +33,13 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Accounts and their operations. It says who has a token or an access key, and keeps each answer
-/// for a second, so that a change at any gateway takes effect here within that time. Thread-safe.
+/// The entry point for accounts. It registers the account operations, and resolves tokens and
+/// access keys to callers. Each result is cached for a second, so a change made at any gateway
+/// takes effect here within that time. Thread-safe.
 public final class Accounts {
-  /// What accounts are built on.
+  /// The dependencies of the account classes.
   ///
-  /// @param createBucket with the default policy, and without a check of rights
+  /// @param createBucket creates a bucket with the default policy, without checking permissions
   public record Parts(
       Catalog catalog,
       Records records,
@@ -49,7 +50,7 @@ public final class Accounts {
       MasterKeys keys,
       Clock clock,
       SecureRandom random) {
-    /// A secret that is the same at all gateways, and is not in the catalog.
+    /// A secret that all gateways share, and that isn't stored in the catalog.
     Supplier<Bytes> secret() {
       return keys::apiToken;
     }
@@ -78,7 +79,7 @@ public final class Accounts {
   private final SignInAdmin signInAdmin;
   private final ExpiringCache<String, S3Access.Key> byAccessKey;
 
-  /// @param publicUrl of this gateway, for invitations and the redirect URI
+  /// @param publicUrl this gateway's URL, used for invitations and the redirect URI
   /// @param s3Endpoint the URL that is shown with access keys
   public Accounts(
       Parts parts,
@@ -181,8 +182,8 @@ public final class Accounts {
     return byToken.get(new Shown(token, confidential, false), this::withToken).from(address);
   }
 
-  /// The caller for a token of the OpenID provider, with the rights that it has in S3. Showing a
-  /// token counts as a sign-in, so it makes or updates the account.
+  /// Returns the caller for a token from the OpenID provider, with the permissions that it has in
+  /// S3. Presenting a token counts as a sign-in, so this creates or updates the account.
   ///
   /// @throws MillraceException UNAUTHENTICATED
   public Caller withWebToken(String token, String address) {
@@ -192,8 +193,8 @@ public final class Accounts {
         .from(address);
   }
 
-  /// Stores the settings for signing in that a node's file has. Then it checks who has left, until
-  /// the result is closed.
+  /// Stores the sign-in settings from a node's settings file, and then periodically checks for
+  /// users who have left, until the returned registration is closed.
   public Registration keepSignIn(String node, Map<String, String> file, Duties duties) {
     return signInAdmin.start(node, file, duties);
   }
@@ -219,30 +220,31 @@ public final class Accounts {
     return new S3Access.Key(key.caller().from(address), key.secret(), key.sessionToken());
   }
 
-  /// Whether this is the id of an administrator's key without an end, a limit and a policy.
+  /// Whether this is the id of an administrator's key that has no expiry, limit or policy.
   public boolean administers(String accessKey) {
     return accessKeys.administratorWith(accessKey).isPresent();
   }
 
-  /// Makes a temporary access key for the caller's account.
+  /// Creates a temporary access key for the caller's account.
   ///
-  /// @param parent the access key that asks; absent for a web token
+  /// @param parent the access key that made the request, or empty for a web token
   public S3Access.TemporaryKey temporaryKey(
       Caller caller, Optional<String> parent, S3Access.Session session) {
     session.policy().ifPresent(policies::checkOfKey);
     return temporaryKeys.issue(caller, parent, session);
   }
 
-  /// Whether this is the root key already, with this secret, or the store has no accounts and, as
-  /// `noBuckets` says, no buckets.
+  /// Whether this key may become the root key: either it already is, with this secret, or the store
+  /// has no accounts and, according to `noBuckets`, no buckets.
   public boolean mayBecomeRoot(String accessKey, String secretKey, boolean noBuckets) {
     return root.hasKey(accessKey, secretKey) || (noBuckets && !records.any(Account.KIND, ""));
   }
 
-  /// Gives an administrator exactly this key, and makes the account unless it exists.
+  /// Makes this key the root key of an administrator account, which is created if necessary.
   ///
   /// @param signsIn whether the secret also becomes the password of an account that has none
-  /// @throws MillraceException INVALID_ARGUMENT; RECORD_EXISTS when a user has the name or the key
+  /// @throws MillraceException INVALID_ARGUMENT; RECORD_EXISTS if an ordinary user has the name or
+  ///   the key
   public AccountOperations.User setRoot(String accessKey, String secretKey, boolean signsIn) {
     AccountOperations.User user = root.set(accessKey, secretKey, signsIn);
     changed();
@@ -262,7 +264,7 @@ public final class Accounts {
     return attached;
   }
 
-  /// The policies of accounts, groups and access keys, each under a description for a person.
+  /// The policies of all accounts, groups and access keys, keyed by a human-readable description.
   public Map<String, List<String>> policies() {
     Map<String, List<String>> all = new TreeMap<>();
     for (Account account : directory.accounts()) {
@@ -285,26 +287,26 @@ public final class Accounts {
     return withheld;
   }
 
-  /// The caller that an account is at present, for work that the store does in its name. Empty when
-  /// it is disabled or removed.
+  /// Returns an account as a caller with its current permissions, for work that the store does on
+  /// its behalf. Empty if the account is disabled or removed.
   public Optional<Caller> caller(String id) {
     return id.equals(Caller.HOME.id())
         ? Optional.of(Caller.HOME)
         : directory.caller(id, "").map(caller -> outsideS3(caller, true));
   }
 
-  /// The caller that an account is at present, without what others have shared with it. Only these
-  /// rights can be passed on. Empty when it is disabled or removed.
+  /// Returns an account as a caller, excluding what others have shared with it. Only these
+  /// permissions can be passed on to others. Empty if the account is disabled or removed.
   ///
-  /// @param id [Caller#id], which may be that of [Caller#HOME]
+  /// @param id a [Caller#id], which may be that of [Caller#HOME]
   public Optional<Caller> withoutShares(String id) {
     return id.equals(Caller.HOME.id())
         ? Optional.of(Caller.HOME)
         : directory.withoutShares(id, "").map(caller -> outsideS3(caller, false));
   }
 
-  /// Finds a caller by the name or the e-mail address with which a person signs in. It lacks what
-  /// others have shared with it.
+  /// Finds a caller by sign-in name or e-mail address. Its permissions exclude what others have
+  /// shared with it.
   public Optional<Caller> bySignInName(String typed) {
     return directory.bySignInName(typed).flatMap(account -> withoutShares(account.id()));
   }
@@ -317,13 +319,13 @@ public final class Accounts {
         .toList();
   }
 
-  /// Adds to each caller the rights that `grants` gives for its id. Shares are built on accounts,
-  /// so they can't be among their parts.
+  /// Adds to each caller the grants that `grants` returns for its id. This is set after
+  /// construction because shares depend on accounts.
   public void includeShares(Function<String, List<Grant>> grants) {
     directory.includeShares(grants);
   }
 
-  /// The caller of an access key with the rights that it has at this moment.
+  /// Returns the caller of an access key with its current permissions, bypassing the cache.
   public Caller latestWithAccessKey(Caller caller) {
     Caller latest = byAccessKey.reload(caller.credential(), accessKeys::find).caller();
     if (!latest.id().equals(caller.id())) {
@@ -332,7 +334,7 @@ public final class Accounts {
     return latest.from(caller.address());
   }
 
-  /// The caller's own account, or for administrators any.
+  /// Returns the caller's own account. Administrators may request any account.
   public AccountOperations.User user(Caller caller, Optional<String> name) {
     return directory.view(directory.named(caller, name, "details").value());
   }
@@ -342,12 +344,12 @@ public final class Accounts {
     return credentials.lifetime(caller);
   }
 
-  /// The id of the account with this name, also when it is disabled.
+  /// Looks up an account's id by name, even if the account is disabled.
   public Optional<String> idOf(String name) {
     return directory.find(name).map(Row::key);
   }
 
-  /// Gives the caller all rights on a bucket that it has just made.
+  /// Gives the caller all permissions on a bucket that it has just created.
   public void grantAll(Caller caller, Bucket bucket) {
     var _ = users.grantAll(caller, caller.name(), bucket);
     changed();

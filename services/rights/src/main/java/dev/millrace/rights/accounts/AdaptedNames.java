@@ -7,15 +7,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/// Makes names for accounts and groups from those of MinIO, which can have any characters. Pure.
+/// Derives valid account and group names from MinIO's names, which may contain any characters.
+/// Pure.
 final class AdaptedNames {
   private static final int STEM_CHARS = 54;
   private static final int DIGEST_CHARS = 8;
 
   private AdaptedNames() {}
 
-  /// Valid names, the closest first. The last has a digest of `source`, for when the first is
-  /// taken.
+  /// Returns valid candidate names, closest first. The last one includes a digest of `source`, in
+  /// case the first is taken.
   static List<String> of(String source) {
     String lower = source.toLowerCase(Locale.ROOT);
     String plain = lower.replaceAll("[^a-z0-9]+", "-");

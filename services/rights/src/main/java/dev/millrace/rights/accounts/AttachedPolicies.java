@@ -18,21 +18,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The policies that accounts and groups have. Thread-safe.
+/// Looks up and detaches the policies that are attached to accounts and groups. Thread-safe.
 public final class AttachedPolicies {
-  /// An account has this record under its id, and a group under [#keyOfGroup].
+  /// The policies of one account or group. An account's record is keyed by its id, and a group's by
+  /// [#keyOfGroup].
   ///
-  /// @param sourceName its name at MinIO; empty when it does not come from there
-  /// @param policies by name, as [NamedPolicies#text] takes them
+  /// @param sourceName the name that it had in MinIO, or an empty string if it didn't come from
+  ///   there
+  /// @param policies keyed by name, in the form that [NamedPolicies#text] expects
   record Stored(String sourceName, Map<String, String> policies) {
     Stored {
       policies = new TreeMap<>(policies);
     }
   }
 
-  /// A policy as it applies to one account, whose name stands in place of the variable.
+  /// A policy as it applies to one account, with the account's name substituted for
+  /// `${aws:username}`.
   ///
-  /// @param group absent when it is the account's own
+  /// @param group the group that the policy is attached to, or empty if it is attached to the
+  ///   account itself
   public record Attached(Optional<String> group, String name, String json) {}
 
   /// The policies of an account and of its groups.
@@ -68,19 +72,19 @@ public final class AttachedPolicies {
     return "group/" + name;
   }
 
-  /// A policy with a name in place of its variable.
+  /// Substitutes a user name for `${aws:username}` in a policy.
   static String forUser(String json, String name) {
     return json.replace("${aws:username}", name.replace("\\", "\\\\").replace("\"", "\\\""));
   }
 
-  /// The policies that bind a caller. The answer is at most a second old.
+  /// The policies that apply to a caller. The result is at most a second old.
   public OfAccount of(Caller caller) {
     return caller.administrator() || !caller.signedIn()
         ? OfAccount.NONE
         : of(caller.id(), caller.name());
   }
 
-  /// The policies that bind the account with this id and name.
+  /// The policies that apply to the account with this id and name.
   public OfAccount of(String id, String name) {
     return cache.get(id, _ -> records.any(KIND, "") ? read(id, name) : OfAccount.NONE);
   }

@@ -31,13 +31,13 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Sessions and personal tokens. A secret is the id of its account and 192 random bits, 64
-/// hexadecimal digits in all. Its record is stored under `ACCOUNT/SHA-256`, so one read finds a
-/// secret, and one listing finds those of an account. Thread-safe.
+/// Manages sessions and personal tokens. A secret consists of the account id and 192 random bits,
+/// 64 hexadecimal digits in all. Its record is keyed by `ACCOUNT/SHA-256`, so one read finds a
+/// secret, and one listing finds all of an account's credentials. Thread-safe.
 final class Credentials {
 
-  /// The most sessions and tokens of one account. A further session ends the oldest one. A further
-  /// token is refused.
+  /// The per-account limits on sessions and tokens. At the limit, a new session replaces the oldest
+  /// one, whereas a new token is rejected.
   private static final int MAX_SESSIONS = 100;
 
   private static final int MAX_TOKENS = 100;
@@ -99,9 +99,9 @@ final class Credentials {
         "credentials", KIND, Credential.class, row -> List.of(view(row.key(), row.value(), "")));
   }
 
-  /// The caller that has this secret, if it is valid.
+  /// Returns the caller that a secret belongs to, if the secret is valid.
   ///
-  /// @param used whether the request keeps a session alive
+  /// @param used whether the request counts as activity that keeps a session alive
   Optional<Caller> caller(String secret, boolean used) {
     if (!SECRET.matcher(secret).matches()) {
       return Optional.empty();
@@ -116,8 +116,8 @@ final class Credentials {
                 .map(it -> limits.apply(it, row.value().limit(), Optional.empty())));
   }
 
-  /// Whether a secret names a suspended account. A suspension deletes sessions, so the rest of the
-  /// secret can't be checked.
+  /// Whether a secret's account id belongs to a suspended account. The rest of the secret can't be
+  /// checked, because suspension deletes sessions.
   boolean isOfSuspended(String secret) {
     return SECRET.matcher(secret).matches()
         && records
@@ -136,7 +136,7 @@ final class Credentials {
         .map(Row::value);
   }
 
-  /// The lifetime of the session or token that a caller has shown, if any.
+  /// The lifetime of the session or token that a caller presented, if any.
   Optional<CredentialStatus.Lifetime> lifetime(Caller caller) {
     return of(caller.id()).stream()
         .filter(row -> idOf(row.key()).equals(caller.credential()))
@@ -147,7 +147,8 @@ final class Credentials {
                 caller.credential(), it.session(), it.createdMillis(), latestEnd(caller.id(), it)));
   }
 
-  /// The stored end of a session may be only its idle limit, which moves with every use.
+  /// Returns a credential's absolute expiry. A session's stored expiry may be just its idle
+  /// timeout, which moves with every use.
   private long latestEnd(String account, Stored stored) {
     if (!stored.session()) {
       return stored.endMillis();
@@ -172,7 +173,7 @@ final class Credentials {
     return account.isPresent();
   }
 
-  /// Applies the idle limit to the sessions that began without it.
+  /// Applies the idle timeout to sessions that started without it.
   void shortenSessions() {
     long latest = rules.idleEndMillis(clock.currentMillis());
     records.all(KIND, "").stream()
@@ -182,14 +183,15 @@ final class Credentials {
 
   private void moveEnd(Row<Stored> session, long endMillis) {
     if (Math.abs(endMillis - session.value().endMillis()) > SessionRules.SLACK_MILLIS) {
-      // Another request may be first. And a person must be able to delete files from a full disk.
+      // Another request may have updated it first. A full disk must not block the user, who needs
+      // the session to delete files.
       Failures.tolerating(
           Set.of(ErrorCode.PRECONDITION_FAILED, ErrorCode.DISK_FULL),
           () -> records.change(KIND.replace(session, session.value().endingAt(endMillis))));
     }
   }
 
-  /// Makes a session, and adds the changes that store it to `changes`.
+  /// Creates a session, and adds the changes that store it to `changes`.
   Issued beginSession(Account account, String label, String address, List<RecordChange> changes) {
     List<Row<Stored>> sessions =
         current(account, changes).stream().filter(row -> row.value().session()).toList();
@@ -207,9 +209,9 @@ final class Credentials {
         changes);
   }
 
-  /// The changes that end the sessions of an account.
+  /// Returns the changes that revoke an account's sessions.
   ///
-  /// @param except the id of a session that stays
+  /// @param except the id of a session to keep
   List<RecordChange> endSessions(Account account, String except) {
     return of(account.id()).stream()
         .filter(row -> row.value().session() && !idOf(row.key()).equals(except))
@@ -217,7 +219,7 @@ final class Credentials {
         .toList();
   }
 
-  /// The changes that end the sessions and the tokens of an account.
+  /// Returns the changes that revoke all of an account's sessions and tokens.
   List<RecordChange> endAll(Account account) {
     return of(account.id()).stream().map(row -> KIND.delete(row.key())).toList();
   }
@@ -285,7 +287,6 @@ final class Credentials {
     }
   }
 
-  /// The account that a request is about.
   private Row<Account> named(Caller caller, Optional<String> user) {
     return directory.named(caller, user, "tokens");
   }

@@ -5,10 +5,11 @@ import dev.millrace.records.Records;
 import dev.millrace.wire.seal.MasterKeys;
 import java.util.List;
 
-/// What `health` says about a default key of MinIO. It is a reminder, because a problem would fail
-/// the probes of a container that is started without a key of its own. Thread-safe.
+/// Warns in `health` if a MinIO default access key exists. The warning is only a reminder, because
+/// a real problem would fail the health probes of a container that was started without its own key.
+/// Thread-safe.
 ///
-/// @param defaultKey both its id and its secret
+/// @param defaultKey both the key's id and its secret
 public record DefaultKeyHealth(Records records, MasterKeys keys, String defaultKey) {
   public List<Problem> problems() {
     return records

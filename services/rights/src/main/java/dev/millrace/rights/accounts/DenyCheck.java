@@ -7,15 +7,16 @@ import dev.millrace.client.access.Caller;
 import dev.millrace.client.s3.S3Action;
 import dev.millrace.model.KeyScope;
 
-/// Asks the policies about what no right stands for outside S3: tags, and a shared file.
+/// Checks policies for actions that have no corresponding permission outside S3, such as tags and
+/// access to a shared file.
 @FunctionalInterface
 public interface DenyCheck {
-  /// Whether a `Deny` may refuse an action in a scope. It is false for administrators.
+  /// Whether a `Deny` statement may forbid an action in a scope. Always false for administrators.
   boolean mayDeny(Caller caller, S3Action action, KeyScope scope);
 
-  /// Fails with ACCESS_DENIED where a `Deny` may apply.
+  /// Fails with ACCESS_DENIED if a `Deny` statement may apply.
   ///
-  /// @param name of the file, as the caller knows it
+  /// @param name the file's name as the caller knows it
   default void require(Caller caller, S3Action action, KeyScope scope, String name) {
     if (mayDeny(caller, action, scope)) {
       throw new MillraceException(

@@ -20,31 +20,34 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Suspends the accounts of people who have left. A directory is asked about each of its accounts.
-/// A provider is asked with [RefreshTokens], and its people are also suspended after some days
-/// without a sign-in. While either fails, an alert and the state of the duty say so.
+/// Suspends the accounts of people who have left the organization. Each LDAP account is looked up
+/// in the directory. OpenID accounts are checked through [RefreshTokens], and are also suspended
+/// after some days without a sign-in. While either check fails, an alert and the duty's state
+/// report it.
 ///
-/// A gateway runs the check when the last one is old enough. Two at once do no harm.
+/// A gateway runs the check when the previous one is old enough. Concurrent checks are harmless.
 public final class DepartureCheck {
   private static final Logger LOG = LoggerFactory.getLogger(DepartureCheck.class);
   private static final String KEY = "last";
   private static final int MAX_PROBLEMS = 10;
   private static final int PROBLEM_CHARS = 600;
 
-  /// When a directory admits none of this many people, a wrong setting is the more likely cause.
+  /// If the directory rejects all users and there are at least this many, a wrong setting is the
+  /// more likely cause.
   private static final int IMPLAUSIBLE_DEPARTURES = 3;
 
-  /// A check also tests the client's secret, which a provider logs as a failed sign-in.
+  /// The interval between provider checks. Each one also tests the client secret, which the
+  /// provider logs as a failed sign-in.
   private static final Duration PROVIDER_PAUSE = Duration.ofMinutes(5);
 
-  /// The longest delay of a suspension by an outage of the provider. It covers a long weekend.
+  /// How long a provider outage can postpone a suspension. It covers a long weekend.
   private static final Duration GRACE = Duration.ofDays(3);
 
   /// The outcome of the last check.
   ///
-  /// @param revision of the settings that it used
-  /// @param providerDownMillis for how long checks have lately found the provider failing. It
-  ///   shrinks again as time passes, and delays suspensions
+  /// @param revision the revision of the settings that the check used
+  /// @param providerDownMillis how long the provider has recently been failing. Suspensions are
+  ///   postponed by this time, which shrinks again once the provider works
   record Outcome(
       long checkedMillis, long revision, List<String> problems, long providerDownMillis) {}
 
@@ -72,7 +75,7 @@ public final class DepartureCheck {
     this.accounts = accounts;
   }
 
-  /// The alert that holds, if any, under its key.
+  /// The currently active alert, if any, keyed by its id.
   public static Map<String, String> alerts(Records records) {
     return last(records)
         .flatMap(outcome -> outcome.problems().stream().findFirst())
@@ -110,7 +113,8 @@ public final class DepartureCheck {
     }
   }
 
-  /// Checks now, with the refresh tokens that were not used within `refreshPause`.
+  /// Runs the check now, using only the refresh tokens that haven't been used within
+  /// `refreshPause`.
   void run(Duration refreshPause) {
     StoredSettings.Loaded loaded = settings.load();
     long now = parts.clock().currentMillis();
@@ -173,7 +177,8 @@ public final class DepartureCheck {
             () ->
                 ldap.bySubject(link.subject())
                     .map(LdapDirectory.Found::person)
-                    // Being in no group is an empty answer too, unlike being disabled.
+                    // Being in no allowed group counts as not found, whereas being disabled is a
+                    // definite result.
                     .filter(person -> rules.admits(person) || !person.enabled())
                     .ifPresentOrElse(
                         person -> accounts.follow(link, person, rules), () -> missing.add(link));
@@ -203,7 +208,7 @@ public final class DepartureCheck {
     }
     loaded.provider().check(redirectUris.get());
     for (Row<RefreshTokens.Stored> row : refreshTokens.all()) {
-      // One person must not hide the departures of the others, and an outage must end the loop.
+      // One user's failure must not hide the departures of others, but an outage must end the loop.
       if (!attempt(problems, () -> refreshTokens.refresh(loaded, row, refreshPause))) {
         loaded.provider().check(redirectUris.get());
       }

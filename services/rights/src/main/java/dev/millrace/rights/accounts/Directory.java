@@ -25,7 +25,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Looks up accounts and groups, and the rights that they have at present. Thread-safe.
+/// Looks up Millrace's own accounts and groups, and their current permissions. It is unrelated to
+/// LDAP directories. Thread-safe.
 final class Directory {
   private final Records records;
   private final Catalog catalog;
@@ -80,9 +81,10 @@ final class Directory {
     return find(name).orElseThrow(() -> missing("account", name, "users"));
   }
 
-  /// The account that a request is about: the caller's own, or for administrators any.
+  /// Returns the account that a request refers to. That must be the caller's own, unless the caller
+  /// is an administrator.
   ///
-  /// @param what is asked for, in the plural
+  /// @param what the things being requested, in the plural, for the error message
   Row<Account> named(Caller caller, Optional<String> user, String what) {
     if (user.isEmpty() && caller.home()) {
       throw MillraceException.invalid(
@@ -123,7 +125,8 @@ final class Directory {
     return records.all(StoredGroup.KIND, "").stream().map(Row::value).toList();
   }
 
-  /// The caller that an account is at present. Empty when it is disabled, suspended or removed.
+  /// Returns an account as a caller with its current permissions. Empty if it is disabled,
+  /// suspended or removed.
   Optional<Caller> caller(String id, String credential) {
     return withoutShares(id, credential)
         .map(own ->
@@ -152,7 +155,7 @@ final class Directory {
         });
   }
 
-  /// The id of a bucket on which rights can be granted.
+  /// Returns a bucket's id, and rejects system buckets, on which no permissions can be granted.
   long bucketId(BucketName name) {
     if (name.system()) {
       throw new MillraceException(

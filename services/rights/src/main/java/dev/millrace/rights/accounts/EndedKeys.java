@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// The access keys that a restore has ended, without their secrets, so that a person knows which to
-/// make again. Thread-safe.
+/// Remembers the access keys that a restore has revoked, without their secrets, so that users know
+/// which keys to recreate. Thread-safe.
 public final class EndedKeys {
-  /// An ended key is stored under the id of its account, `/`, and its own id.
+  /// A revoked key is stored under `ACCOUNT_ID/KEY_ID`.
   static final Kind<AccessKey> KIND =
       new Kind<>("ended-access-key", AccessKey.class, Kind.Access.ACCOUNTS);
 
   private EndedKeys() {}
 
-  /// Notes all lasting keys of a restored catalog, before they are deleted.
+  /// Records all permanent keys of a restored catalog, before they are deleted.
   public static void note(Catalog restored) {
     var records = new Records(restored);
     records.stream(StoredKey.LASTING, "")
@@ -29,9 +29,9 @@ public final class EndedKeys {
                 KIND.put(row.value().account() + "/" + row.key(), AccessKeys.view(row))));
   }
 
-  /// Lists the ended keys that would still be valid, newest first.
+  /// Lists the revoked keys that wouldn't have expired yet, newest first.
   ///
-  /// @param account absent for all
+  /// @param account empty for all accounts
   static List<AccessKey> list(Records records, Optional<Account> account, long nowMillis) {
     return records.stream(KIND, account.map(it -> it.id() + "/").orElse(""))
         .map(Row::value)

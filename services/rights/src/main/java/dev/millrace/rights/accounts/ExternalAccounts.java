@@ -20,16 +20,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
-/// Makes accounts follow what a directory or a provider says about their people. It never enables
-/// an account, and never links an existing one. Thread-safe. See decision 105.
+/// Keeps accounts in sync with what an LDAP directory or OpenID provider reports about their users.
+/// It never enables an account, and never links an existing one. Thread-safe. See decision 105.
 record ExternalAccounts(Accounts.Parts parts, Directory directory, Users users, Groups groups) {
   /// The author of these changes in the audit log.
   private static final Caller AUTHOR = SignIn.claimed("(directory)", "");
 
-  /// A program may show a token for each request, and not each is worth a write.
+  /// How often a user's confirmation time is updated. A program may present a token with every
+  /// request, which isn't worth a write each time.
   private static final long CONFIRM_EVERY_MILLIS = Duration.ofMinutes(10).toMillis();
 
-  /// The account of a person who has just proved who they are. The first time, it is made.
+  /// Returns the account of a user who has just authenticated, and creates it on first use.
   ///
   /// @throws MillraceException UNAUTHENTICATED
   Account admit(ExternalPerson person, GroupRules rules, String address) {
@@ -64,8 +65,8 @@ record ExternalAccounts(Accounts.Parts parts, Directory directory, Users users, 
     return admit(linked(person), rules, address);
   }
 
-  /// Returns the account for a token that a program shows. A token that is old, or made for a
-  /// client that gets no groups, changes nothing.
+  /// Returns the account for a token that a program presents. A stale token, or one issued to a
+  /// client that receives no groups, doesn't change the account.
   Account admitToken(OpenIdPerson shown, GroupRules rules, String address) {
     ExternalPerson person = linked(shown);
     Optional<Account> known = find(person, person.subject()).map(Row::value);
@@ -98,8 +99,9 @@ record ExternalAccounts(Accounts.Parts parts, Directory directory, Users users, 
         || (account.role() == Role.ADMINISTRATOR && !rules.administrators().isEmpty());
   }
 
-  /// The person with the subject of their account. An account under another of their subjects gets
-  /// the preferred one, unless that has an account too. Nodes of older formats know only `sub`.
+  /// Returns the person with the subject that their account is linked to. An account that is linked
+  /// to another of their subjects is relinked to the preferred one, unless that subject has an
+  /// account too. Nodes with older formats know only `sub`.
   private ExternalPerson linked(OpenIdPerson shown) {
     ExternalPerson person = shown.person();
     if (shown.subjects().size() == 1 || !parts.records().inForce(FeatureFormat.MOVES)) {
@@ -123,7 +125,7 @@ record ExternalAccounts(Accounts.Parts parts, Directory directory, Users users, 
               before.groups(),
               before.confirmedMillis(),
               before.suspended());
-      // It is the same person, so the sessions go on.
+      // It is the same person, so the sessions stay valid.
       parts
           .records()
           .change(
@@ -140,7 +142,8 @@ record ExternalAccounts(Accounts.Parts parts, Directory directory, Users users, 
     });
   }
 
-  /// The person of an entry with the subject of their account, if they have one.
+  /// Returns a directory entry's person with the subject that their account is linked to, if they
+  /// have an account.
   Optional<ExternalPerson> linked(LdapDirectory.Found entry) {
     return entry.subjects().stream()
         .filter(subject -> find(entry.person(), subject).isPresent())
@@ -163,7 +166,7 @@ record ExternalAccounts(Accounts.Parts parts, Directory directory, Users users, 
 
   private void createUnlessLinked(ExternalPerson person, ExternalLink link) {
     for (int number = 1; directory.byAlias(link.alias()).isEmpty(); number++) {
-      // The settings of a snapshot may admit a group that has lost its access since.
+      // A restored snapshot's settings may admit a group that has since lost its access.
       if (StorePause.isOn(parts.catalog())) {
         throw new MillraceException(
             ErrorCode.UNAUTHENTICATED,
@@ -177,13 +180,13 @@ record ExternalAccounts(Accounts.Parts parts, Directory directory, Users users, 
     }
   }
 
-  /// Gives the linked account, if there is one, the person's names, role and groups.
+  /// Updates the linked account, if there is one, with the person's names, role and groups.
   Optional<Account> follow(ExternalLink link, ExternalPerson person, GroupRules rules) {
     return follow(link, person, rules, true);
   }
 
-  /// Updates an account from the claims of a refresh, which is no sign-in: some providers refresh
-  /// the tokens of people whom they would not let in.
+  /// Updates an account from the claims of a token refresh. This doesn't count as a sign-in,
+  /// because some providers refresh the tokens of users whom they would no longer let sign in.
   void followRefresh(ExternalLink link, ExternalPerson person, GroupRules rules) {
     var _ = follow(link, person, rules, false);
   }

@@ -6,12 +6,13 @@ import dev.millrace.model.Sha256;
 import dev.millrace.signin.ExternalPerson;
 import java.util.List;
 
-/// Ties an account to an [ExternalPerson].
+/// Links an account to an [ExternalPerson], which is an identity in an LDAP directory or at an
+/// OpenID provider.
 ///
-/// @param groups those of Millrace that the person has joined by a mapping
-/// @param confirmedMillis when the person last signed in at the provider, or when that refused
-///   them. For a directory, when the link was made
-/// @param suspended whether the person has left. Unlike disabling, it ends by itself
+/// @param groups the Millrace groups that the user has joined through a group mapping
+/// @param confirmedMillis when the user last signed in at the provider, or was rejected by it. For
+///   a directory, when the link was created
+/// @param suspended whether the user has left. Unlike disabling, suspension is lifted automatically
 record ExternalLink(
     String issuer, String subject, List<String> groups, long confirmedMillis, boolean suspended) {
   static ExternalLink to(String issuer, String subject, long nowMillis) {
@@ -22,12 +23,13 @@ record ExternalLink(
     return issuer.equals(ExternalPerson.LDAP);
   }
 
-  /// The alias has no `@`, so it is never an e-mail address.
+  /// The index key for this identity. It contains no `@`, so it can't collide with an e-mail
+  /// address.
   String alias() {
     return Sha256.of((issuer + "\n" + subject).getBytes(UTF_8)).toString();
   }
 
-  /// The link of a person whom the source has just refused.
+  /// Returns the suspended link of a user whom the directory or provider has just rejected.
   ExternalLink refuse(long nowMillis) {
     return suspended || ldap()
         ? suspend()

@@ -24,13 +24,13 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Signs people in at a directory or at an OpenID provider. No other request of a person waits for
-/// either. Thread-safe.
+/// Signs users in through an LDAP directory or an OpenID provider. No other user request waits for
+/// either service. Thread-safe.
 final class ExternalSignIn {
   private static final Logger LOG = LoggerFactory.getLogger(ExternalSignIn.class);
   private static final int SEED_BYTES = 32;
 
-  /// Strangers can cause these calls.
+  /// Limits concurrent calls, because unauthenticated clients can trigger them.
   private static final int CALLS_AT_ONCE = 64;
 
   private final Accounts.Parts parts;
@@ -89,9 +89,10 @@ final class ExternalSignIn {
     return settings.get().has(SignInKey.LDAP_URL);
   }
 
-  /// The account of the person to whom the directory gives this name and password.
+  /// Verifies a name and password against the directory, and returns that user's account.
   ///
-  /// @param known the account with this name, which may differ from its name in the directory
+  /// @param known the Millrace account with this name, which may differ from the user's name in the
+  ///   directory
   Optional<Account> byPassword(
       String typed, Optional<Account> known, String password, String address) {
     StoredSettings.Loaded loaded = settings.load();
@@ -108,10 +109,12 @@ final class ExternalSignIn {
             Optional<LdapDirectory.Found> found = ldap.byName(name).or(ofAccount);
             Optional<ExternalPerson> linked = found.flatMap(accounts::linked);
             if (found.isPresent() && linked.isEmpty()) {
-              // This fails while the id of the account is hidden, so no one gets a second account.
+              // This throws while the directory hides the account's id attribute, so that nobody
+              // gets a second account.
               var _ = ofAccount.get();
             }
-            // A directory takes many spellings of a name, so guesses are counted by the person.
+            // A directory accepts many spellings of a name, so failed attempts are counted per
+            // person.
             String counted = found.map(it -> it.person().subject()).orElse(name);
             boolean right =
                 parts
@@ -178,8 +181,8 @@ final class ExternalSignIn {
     return ask(() -> call.apply(loaded.provider()));
   }
 
-  /// The cause of a failure names servers and settings, so it goes to the log and not to the
-  /// caller.
+  /// Calls the directory or provider, subject to the concurrency limit. Configuration errors reveal
+  /// servers and settings, so they are logged instead of being shown to the caller.
   private <R> R ask(Supplier<R> call) {
     if (!calls.tryAcquire()) {
       throw new MillraceException(

@@ -20,9 +20,9 @@ import java.security.MessageDigest;
 import java.util.List;
 import java.util.Optional;
 
-/// The one-time link that makes the first administrator. Its code is derived from the master key
-/// and from a random number in the catalog, so all gateways have the same one, and the catalog does
-/// not give it away. The number is deleted when there is an administrator.
+/// The one-time link that creates the first administrator. Its code is derived from the master key
+/// and a random number in the catalog, so all gateways compute the same code, and the catalog alone
+/// doesn't reveal it. The number is deleted once an administrator exists.
 final class FirstRun {
   private static final String KEY = "first-run";
   private static final int CODE_CHARS = 32;
@@ -49,7 +49,7 @@ final class FirstRun {
     handlers.add(AccountOperations.FIRST_RUN, this::run);
   }
 
-  /// The change that ends the link.
+  /// Returns the change that invalidates the link.
   static RecordChange close() {
     return KIND.delete(KEY);
   }

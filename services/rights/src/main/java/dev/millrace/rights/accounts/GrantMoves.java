@@ -31,10 +31,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Lets the rights on a folder follow it, and names the people whose access a move changes.
+/// Moves the permissions on a folder along with the folder, and reports whose access a move
+/// changes.
 ///
-/// A right follows only into a folder without files, and only when the caller has it there. So a
-/// move gives no one the files of others, or more than its caller has. Thread-safe.
+/// A permission moves only if the destination folder has no files, and only if the caller has that
+/// permission there. A move therefore never exposes other people's files, or grants more than its
+/// caller has. Thread-safe.
 public final class GrantMoves implements MoveParticipant {
   private final Accounts accounts;
   private final Records records;
@@ -105,7 +107,7 @@ public final class GrantMoves implements MoveParticipant {
         grants.stream().filter(it -> move.target(scope(it.grant())).isPresent()).toList());
   }
 
-  /// Why a grant within a source does not follow.
+  /// Returns the reason why a grant inside a source folder can't move with it, or empty if it can.
   private Optional<String> obstacle(Move move, Grant grant) {
     KeyScope to = move.target(scope(grant)).orElseThrow();
     if (move.leaveRights()) {
@@ -121,7 +123,8 @@ public final class GrantMoves implements MoveParticipant {
         : Optional.of("the destination already contains other files, or deleted ones");
   }
 
-  /// The rights within a source are left out, because each has an effect of its own.
+  /// Reports the permissions that a user gains or loses through a move. Grants inside a source are
+  /// omitted, because each is reported as its own effect.
   private List<Effect> changesOfAccess(Move move, Caller person) {
     Set<Right> gained = EnumSet.noneOf(Right.class);
     Set<Right> lost = EnumSet.noneOf(Right.class);
@@ -172,7 +175,8 @@ public final class GrantMoves implements MoveParticipant {
         .collect(Collectors.toSet());
   }
 
-  /// A program has its key's folder in its own settings, so the limit must not change under it.
+  /// Reports that a key or token stays limited to the old folder. Programs have that folder in
+  /// their own settings, so the limit must not change behind their backs.
   private static Optional<Effect> ofLimit(Move move, String credential, Optional<KeyLimit> limit) {
     return limit
         .flatMap(it -> it.bucket().map(bucket -> new KeyScope(bucket, it.prefix())))

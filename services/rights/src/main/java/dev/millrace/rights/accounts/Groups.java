@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /// The operations with which administrators manage groups.
 final class Groups {
-  /// Every check of a caller reads all groups.
+  /// The number of groups is limited because resolving a caller reads all of them.
   private static final int MAX_GROUPS = 1000;
 
   private static final int MAX_MEMBERS = 10_000;
@@ -107,8 +107,8 @@ final class Groups {
     }
   }
 
-  /// The changes by which an account is in the groups `after`, and in no other one of `before`. A
-  /// group that does not exist is left out.
+  /// Returns the changes that add an account to the groups in `after`, and remove it from the other
+  /// groups in `before`. Groups that don't exist are skipped.
   List<RecordChange> move(String id, List<String> before, List<String> after) {
     return Stream.concat(before.stream(), after.stream())
         .distinct()
@@ -119,7 +119,8 @@ final class Groups {
         .toList();
   }
 
-  /// The account need not be stored yet. It also drops the members that were removed.
+  /// Returns the group with an account added or removed. The account need not be stored yet.
+  /// Members whose accounts no longer exist are dropped too.
   private StoredGroup withMember(StoredGroup group, String id, boolean member) {
     Set<String> present = Set.copyOf(group.members());
     List<String> members =

@@ -22,17 +22,18 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The links by which people choose their passwords. A code is the id of its account and 192 random
-/// bits. It begins no session, so it is no way around a second factor.
+/// Invitation links, through which users choose their own passwords. A code consists of the account
+/// id and 192 random bits. Accepting it doesn't start a session, so it can't bypass a second
+/// factor.
 ///
-/// @param publicUrl of this gateway, without a final `/`
+/// @param publicUrl this gateway's URL, without a trailing `/`
 record Invitations(
     Accounts.Parts parts, Directory directory, Users users, Supplier<String> publicUrl) {
   private static final Duration LIFETIME = Duration.ofDays(7);
   private static final int SECRET_BYTES = 24;
   private static final Pattern CODE = Pattern.compile("([0-9a-f]{16})[0-9a-f]{48}");
 
-  /// An invitation, under the id of its account.
+  /// An invitation, keyed by its account's id.
   record Stored(String sha256, long expiresMillis) {}
 
   static final Kind<Stored> KIND =
@@ -66,7 +67,8 @@ record Invitations(
   private InvitedPerson accept(Caller caller, AcceptInvitation request) {
     String name = invited(request.code()).name();
     Optional<String> hash = Optional.of(parts.passwords().hashOfAccount(request.password()));
-    // The new password ends the invitation. Of two requests, the second finds that out here.
+    // Setting the password invalidates the invitation, so the second of two concurrent requests
+    // fails here.
     return view(
         users.update(
             SignIn.claimed(name, caller.address()),

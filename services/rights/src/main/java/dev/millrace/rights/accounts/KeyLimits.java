@@ -17,11 +17,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Checks the limits of new keys and tokens, and cuts callers down to them. Thread-safe.
+/// Validates the restrictions on new keys and tokens, and applies them to callers. Thread-safe.
 record KeyLimits(Catalog catalog, Records records) {
   private static final Duration LONGEST_LIFETIME = Duration.ofDays(36_500);
 
-  /// Refuses terms that are out of range, or that a node of an older release would ignore.
+  /// Rejects a lifetime or limit that is out of range, or that a node of an older release would
+  /// ignore.
   void check(Optional<Long> lifetimeMillis, Optional<KeyLimit> limit) {
     if (lifetimeMillis
         .filter(life -> life <= 0 || life > LONGEST_LIFETIME.toMillis())
@@ -39,7 +40,8 @@ record KeyLimits(Catalog catalog, Records records) {
     }
   }
 
-  /// The caller that an account is with a credential. With a limit, an administrator is a user.
+  /// Restricts an account's caller to a credential's limit and policy. With a limit, an
+  /// administrator is treated as an ordinary user.
   Caller apply(Caller account, Optional<KeyLimit> limit, Optional<String> policy) {
     return new Caller(
         account.id(),

@@ -27,12 +27,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Lets a person who is signed in to the console give a session to a program, in the manner of RFC
-/// 8628. It is the same for every kind of account, and asks no directory or provider. See decision
-/// 167.
+/// Lets a user who is signed in to the console grant a session to a program, like the device flow
+/// of RFC 8628. It works for every kind of account, and doesn't contact a directory or provider.
+/// See decision 167.
 ///
-/// The program keeps a random secret, and shows a code that is derived from it. The code only names
-/// the request: the session goes to the holder of the secret.
+/// The program keeps a random secret, and displays a code derived from it. The code only identifies
+/// the request, and the session goes to whoever holds the secret.
 record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn signIn) {
   private static final Duration LIFETIME = Duration.ofMinutes(10);
   private static final int INTERVAL_SECONDS = 2;
@@ -40,7 +40,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
   private static final int CODE_CHARS = 8;
   private static final int LABEL_CHARS = 60;
 
-  /// Strangers can begin requests. Beyond this number the oldest one ends.
+  /// Unauthenticated clients can create requests, so the oldest is dropped beyond this number.
   private static final int MAX_REQUESTS = 1000;
 
   private static final int MAX_OF_ADDRESS = 50;
@@ -48,7 +48,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
   /// The session in which a request was approved.
   record Approver(String account, String session) {}
 
-  /// A request, under its code.
+  /// A pending login request, keyed by its code.
   record Stored(
       String sha256,
       String label,
@@ -139,7 +139,8 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
     });
   }
 
-  /// An approval works once, and only while the session that gave it lasts.
+  /// Returns the new session once the request has been approved. An approval can be used once, and
+  /// only while the approver's session is valid.
   private DeviceState poll(Caller caller, String secret) {
     Row<Stored> row =
         parts

@@ -31,8 +31,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Stores the users, groups and service accounts of MinIO. It never takes over an account or a
-/// group that was not imported, because the keys would get its rights. Thread-safe.
+/// Imports MinIO's users, groups and service accounts. It never takes over an account or group that
+/// wasn't imported, because the imported keys would gain its permissions. Thread-safe.
 record MinioUsers(
     Accounts.Parts parts,
     Directory directory,
@@ -188,7 +188,8 @@ record MinioUsers(
     return new MinioNames(ofUsers, ofGroups);
   }
 
-  /// A missing group fails the user, because its policies may deny something.
+  /// Returns the changes that set a user's imported groups. A missing group fails the user's
+  /// import, because that group's policies may deny something.
   private List<RecordChange> memberships(Account account, List<String> sourceNames) {
     List<String> before =
         directory.view(account).groups().stream()
@@ -232,8 +233,8 @@ record MinioUsers(
     return new Imported(Optional.of(parent.value().name()), differences);
   }
 
-  /// The archive does not name the root user. An unknown parent can also be a person of a
-  /// directory.
+  /// Finds the account of MinIO's root user by its key. The archive doesn't identify the root user,
+  /// and an unknown parent might also be a directory user.
   private Row<Account> root(String name) {
     return keys.administratorWith(name)
         .orElseThrow(() ->
@@ -259,7 +260,8 @@ record MinioUsers(
             .collect(Collectors.toMap(Row::key, row -> row.value().user())));
   }
 
-  /// Any user can choose a label, but only an administrator can choose a secret.
+  /// Whether a key was imported from MinIO. The label alone isn't enough: any user can choose a
+  /// label, but only an administrator can choose a secret.
   static boolean isImported(Row<StoredKey> key) {
     return key.value().chosen().isPresent() && key.value().label().startsWith(LABEL);
   }

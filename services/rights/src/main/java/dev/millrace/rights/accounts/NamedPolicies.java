@@ -29,11 +29,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The policies that can be attached, by name. Thread-safe.
+/// Manages the named policies that can be attached to accounts and groups. Thread-safe.
 record NamedPolicies(Records records, Directory directory, Audit audit, PolicyRules rules) {
-  /// A policy under its name.
+  /// A policy, keyed by its name.
   ///
-  /// @param document as it was given
+  /// @param document the original text
   /// @param translated see [PolicyRules#fromMinio]
   /// @param imported whether an import may replace it
   record Definition(String document, String translated, boolean imported) {}
@@ -41,7 +41,8 @@ record NamedPolicies(Records records, Directory directory, Audit audit, PolicyRu
   static final Kind<Definition> KIND =
       new Kind<>("named-policy", Definition.class, Kind.Access.ACCOUNTS).since(FeatureFormat.MOVES);
 
-  /// What an account or a group stores in place of a text of its own.
+  /// The marker that an account or group stores, instead of its own copy of a policy, to refer to
+  /// the named policy.
   private static final String BY_NAME = "";
 
   private static final String DENIES_ALL =
@@ -65,8 +66,8 @@ record NamedPolicies(Records records, Directory directory, Audit audit, PolicyRu
     handlers.add(MinioUserOperations.POLICY, this::fromMinio);
   }
 
-  /// The translated text of a policy that an account or a group has. A missing one may have denied
-  /// anything.
+  /// Resolves an attached policy to its translated text. A missing policy denies everything,
+  /// because it might have denied anything.
   String text(String name, String stored) {
     return stored.equals(BY_NAME)
         ? find(name).map(Definition::translated).orElse(DENIES_ALL)
@@ -89,7 +90,8 @@ record NamedPolicies(Records records, Directory directory, Audit audit, PolicyRu
     return new Definition(document, rules.fromMinio(document, _ -> {}), imported);
   }
 
-  /// An imported account keeps its own text, which is listed apart where it differs.
+  /// Lists the policies and their holders. An imported account keeps its own copy of a policy,
+  /// which is listed separately if it differs.
   private List<NamedPolicy> list() {
     Map<String, Map<String, NamedPolicy>> byNameAndText = new TreeMap<>();
     Map<String, Definition> defined = new HashMap<>();
@@ -164,8 +166,8 @@ record NamedPolicies(Records records, Directory directory, Audit audit, PolicyRu
     }
   }
 
-  /// An import never replaces a policy that was made here, because that would change the rights of
-  /// others.
+  /// Imports a MinIO policy. An import never replaces a policy that was created in Millrace,
+  /// because that would change other users' permissions.
   private Imported fromMinio(Caller caller, SetPolicy request) {
     String name = request.name();
     requireRoom(request);
@@ -218,7 +220,8 @@ record NamedPolicies(Records records, Directory directory, Audit audit, PolicyRu
     });
   }
 
-  /// Attaching writes the policy again, so that a removal at the same time fails.
+  /// Attaches a policy. The policy's record is rewritten too, so that a concurrent removal
+  /// conflicts.
   private void attach(Caller caller, Attach request) {
     String name = request.policy();
     records.requireFormat(KIND.format());
@@ -250,7 +253,8 @@ record NamedPolicies(Records records, Directory directory, Audit audit, PolicyRu
     });
   }
 
-  /// Release 0.3 has stored the texts only with those who have them.
+  /// Recovers a policy's definition from its holders, because release 0.3 stored policy texts only
+  /// with them.
   private Definition onlyText(String name) {
     List<NamedPolicy> found = named(name);
     if (found.size() > 1) {

@@ -14,8 +14,8 @@ import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
 import org.bouncycastle.crypto.params.Argon2Parameters;
 
 /// Hashes passwords with Argon2id (RFC 9106; 19 MiB, two passes, one lane), in the PHC string
-/// format. Only a few hashes are computed at once and only a few wait, so that memory is bounded.
-/// Further calls fail with TOO_MANY_REQUESTS. Thread-safe.
+/// format. To bound memory, only a few hashes are computed concurrently, and only a few more may
+/// wait. Further calls fail with TOO_MANY_REQUESTS. Thread-safe.
 public final class Passwords {
   public static final int FEWEST_CHARS = 8;
   public static final int MAX_CHARS = 1024;
@@ -60,7 +60,8 @@ public final class Passwords {
     return encode(password, salt);
   }
 
-  /// Whether a password has this hash. Without a hash it takes the same time, and is false.
+  /// Whether a password matches a hash. If there is no hash, the check takes just as long and
+  /// returns false.
   public boolean matches(String password, Optional<String> hash) {
     byte[] salt =
         hash.map(text ->

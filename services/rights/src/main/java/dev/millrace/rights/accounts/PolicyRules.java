@@ -5,22 +5,23 @@ import dev.millrace.client.s3.S3Action;
 import dev.millrace.model.KeyScope;
 import java.util.function.Consumer;
 
-/// What accounts need to know of policies in the language of AWS.
+/// The operations on AWS-style policies that the account classes need.
 public interface PolicyRules {
-  /// The caller at the front doors other than S3, which can't evaluate a policy. It gets the rights
-  /// that its own policies amount to, and loses those that a `Deny` may limit.
+  /// Adjusts a caller for frontends other than S3, which can't evaluate policies. The caller gains
+  /// the permissions that its policies amount to, and loses those that a `Deny` may restrict.
   Caller outsideS3(Caller caller, AttachedPolicies.OfAccount attached);
 
   /// Whether a `Deny` may refuse an action anywhere in a scope.
   boolean mayDeny(
       Caller caller, AttachedPolicies.OfAccount attached, S3Action action, KeyScope scope);
 
-  /// Translates a policy of MinIO into one that allows no more.
+  /// Translates a MinIO policy into one that never allows more than the original.
   ///
-  /// @param differences gets each way in which the result allows less
+  /// @param differences receives each way in which the result allows less
   String fromMinio(String json, Consumer<String> differences);
 
-  /// Fails with INVALID_ARGUMENT unless [#fromMinio] leaves out only actions that Millrace lacks.
+  /// Fails with INVALID_ARGUMENT if [#fromMinio] would drop anything other than actions that
+  /// Millrace doesn't have.
   void checkOfAccount(String json);
 
   /// Fails with INVALID_ARGUMENT unless this can be the policy of an access key.

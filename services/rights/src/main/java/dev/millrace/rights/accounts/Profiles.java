@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 record Profiles(Records records, Directory directory, Users users) {
   private static final int TEXT_CHARS = 254;
 
-  /// Control characters, and those that turn the direction of the text after them.
+  /// Control characters, and characters that change the text direction.
   private static final String HIDDEN = "\\p{Cc}\\p{Cs}\\uFEFF\\u202A-\\u202E\\u2066-\\u2069";
 
   void addTo(Handlers handlers) {
@@ -44,7 +44,7 @@ record Profiles(Records records, Directory directory, Users users) {
             it -> with(Users.requireLocal(it), request.fullName(), request.email())));
   }
 
-  /// The account with what is present. An empty text removes it.
+  /// Returns the account with the given fields updated. An empty string clears a field.
   static Account with(Account account, Optional<String> fullName, Optional<String> email) {
     if (Stream.concat(fullName.stream(), email.stream())
         .anyMatch(text -> text.length() > TEXT_CHARS)) {
@@ -62,7 +62,7 @@ record Profiles(Records records, Directory directory, Users users) {
         .withEmail(address);
   }
 
-  /// A text as one short line. Absent when nothing is left.
+  /// Normalizes text to one short line, or returns empty if nothing remains.
   static Optional<String> clean(String text) {
     String cut = text.substring(0, Math.min(text.length(), TEXT_CHARS));
     return Optional.of(
@@ -72,7 +72,7 @@ record Profiles(Records records, Directory directory, Users users) {
         .filter(line -> !line.isEmpty());
   }
 
-  /// A name or an address as it is compared.
+  /// Normalizes a name or e-mail address for comparison.
   static String folded(String typed) {
     return clean(typed).orElse("").toLowerCase(Locale.ROOT);
   }

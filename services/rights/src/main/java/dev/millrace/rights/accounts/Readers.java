@@ -7,8 +7,8 @@ import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import java.util.List;
 
-/// The people who read files by their own rights or those of their groups, at one moment.
-/// Administrators are left out.
+/// A snapshot of the users who aren't administrators, for finding out who can read a file through
+/// their own or their groups' permissions.
 public record Readers(List<Caller> people) {
   public static Readers of(Catalog catalog) {
     var directory = new Directory(new Records(catalog), catalog);
@@ -19,7 +19,7 @@ public record Readers(List<Caller> people) {
             .toList());
   }
 
-  /// The names of those who read a file.
+  /// The names of the users who can read a file.
   public List<String> at(KeyScope file) {
     return people.stream()
         .filter(it -> it.may(Right.READ, file.bucket(), file.path()))

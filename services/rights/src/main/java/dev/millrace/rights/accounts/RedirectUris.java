@@ -5,10 +5,11 @@ import dev.millrace.records.Records;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Knows a redirect URI that is registered at the OpenID provider, for tests of the client. With a
-/// proxy only a browser can tell it, so that of the last sign-in is kept.
+/// Supplies a redirect URI that is registered with the OpenID provider, for testing the client
+/// configuration. Behind a proxy, only a browser knows the right URI, so the one from the last
+/// sign-in is stored.
 ///
-/// @param publicUrl of this gateway, which serves until someone has signed in
+/// @param publicUrl this gateway's URL, which is used until someone has signed in
 record RedirectUris(Records records, Supplier<String> publicUrl) {
   private static final String KEY = "last";
 
@@ -20,7 +21,7 @@ record RedirectUris(Records records, Supplier<String> publicUrl) {
     return stored().orElseGet(() -> publicUrl.get() + "/sign-in/callback");
   }
 
-  /// Notes one that the provider has accepted.
+  /// Stores a URI that the provider has accepted.
   void accepted(String uri) {
     if (!stored().equals(Optional.of(uri))) {
       records.change(KIND.put(KEY, new Stored(uri)));

@@ -15,20 +15,23 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Keeps the last refresh token of each person at the OpenID provider, and uses it to ask whether
-/// the person has left. A refresh can suspend an account, and never keeps one alive. Thread-safe.
+/// Stores each user's latest refresh token from the OpenID provider, and uses it to find out
+/// whether the user has left. A refresh can suspend an account, but never keeps one active.
+/// Thread-safe.
 ///
-/// A provider may accept a token only once. So a gateway claims a record before it uses the token.
+/// A provider may accept each token only once, so a gateway claims the record before it uses the
+/// token.
 record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUris redirectUris) {
   static final Duration PAUSE = Duration.ofMinutes(15);
 
-  /// The pause when an administrator asks. It is longer than a request to the provider.
+  /// The minimum interval between refreshes when an administrator requests a check. It is longer
+  /// than a request to the provider can take.
   static final Duration MIN_PAUSE = Duration.ofMinutes(1);
 
-  /// A token, under the id of its account.
+  /// A refresh token, keyed by its account's id.
   ///
-  /// @param client the issuer and the id of the client to which it was given
-  /// @param usedMillis when it was last claimed; 0 when it is due
+  /// @param client the issuer and the client id that the token was issued to
+  /// @param usedMillis when it was last claimed, or 0 if a refresh is due
   record Stored(String client, SealedSecret token, long usedMillis) {}
 
   static final Kind<Stored> KIND =
@@ -49,9 +52,9 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
     return parts.records().stream(KIND, "").toList();
   }
 
-  /// Uses a token unless it was used within the pause, and deletes one that is of no use.
+  /// Refreshes a token unless it was used within `pause`, and deletes it if it is no longer useful.
   ///
-  /// @throws MillraceException CONFIGURATION while it is not known whether its person has left
+  /// @throws MillraceException CONFIGURATION if it can't be determined whether the user has left
   void refresh(StoredSettings.Loaded loaded, Row<Stored> row, Duration pause) {
     Stored stored = row.value();
     Optional<Account> owner =

@@ -12,7 +12,7 @@ public final class RestoredAccounts {
 
   private RestoredAccounts() {}
 
-  /// Disables them all, because some may have been disabled or removed since.
+  /// Disables all accounts, because some may have been disabled or removed since the snapshot.
   public static void suspend(Catalog restored) {
     for (Row<Account> row : new Records(restored).all(Account.KIND, "")) {
       Account account = row.value();

@@ -8,15 +8,16 @@ import dev.millrace.client.access.Right;
 import dev.millrace.model.BucketName;
 import java.util.Locale;
 
-/// Says whether a caller has a right on a key, or on all keys with a prefix.
+/// Decides whether a caller has a permission on a key, or on all keys with a prefix.
 @FunctionalInterface
 public interface RightCheck {
   boolean may(Caller caller, Right right, BucketName bucket, String key);
 
-  /// This method is told of each refusal by [#require].
+  /// Called whenever [#require] denies access.
   default void refused(Caller caller, Right right, BucketName bucket, String key) {}
 
-  /// Fails with ACCESS_DENIED without the right, whether or not the bucket and the key exist.
+  /// Fails with ACCESS_DENIED if the caller lacks the permission, whether or not the bucket and key
+  /// exist.
   default void require(Caller caller, Right right, BucketName bucket, String key) {
     if (!may(caller, right, bucket, key)) {
       refused(caller, right, bucket, key);
@@ -28,8 +29,8 @@ public interface RightCheck {
     }
   }
 
-  /// Requires [Right#DELETE] for a call that destroys versions or lets them expire. An
-  /// administrator can withhold that.
+  /// Requires [Right#DELETE] for a call that destroys versions or makes them expire. An
+  /// administrator can withhold this ability separately.
   default void requireDestroy(Caller caller, BucketName bucket, String key) {
     require(caller, Right.DELETE, bucket, key);
   }

@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The administrator whose key a node gets at its start. There is one such key in a store, so a
-/// changed variable ends the earlier key, its service accounts, and the password that came with it.
-/// Thread-safe. See decision 170.
+/// Manages the administrator whose access key is passed to a node at startup. A store has only one
+/// root key, so changing the variable revokes the previous key, its service accounts, and the
+/// password that was set with it. Thread-safe. See decision 170.
 record RootAccount(Accounts.Parts parts, Directory directory, Users users, AccessKeys keys) {
   private static final String LABEL = "MILLRACE_ROOT_USER";
 
@@ -69,7 +69,8 @@ record RootAccount(Accounts.Parts parts, Directory directory, Users users, Acces
     if (row.isEmpty()) {
       changes.addAll(users.creating(Caller.HOME, account));
     } else if (!row.get().value().equals(account)) {
-      // After a restore, only an account that no one has written is enabled again.
+      // Avoid needless writes: after a restore, only accounts that nobody has modified are
+      // re-enabled.
       changes.addAll(users.replacing(Caller.HOME, row.get(), account));
     }
     changes.add(FirstRun.close());
@@ -93,7 +94,8 @@ record RootAccount(Accounts.Parts parts, Directory directory, Users users, Acces
         .map(row -> new StoredKey.Parent(row.key(), row.value().createdMillis()));
   }
 
-  /// An expired one is left out, because storing the new root key may delete it too.
+  /// The valid service accounts of a root key. Expired ones are omitted, because storing the new
+  /// root key may delete them too.
   private Stream<Row<StoredKey>> serviceAccounts(StoredKey root) {
     return parts.records().stream(StoredKey.LASTING, "")
         .filter(row -> row.value().account().equals(root.account()) && keys.valid(row.value()))
@@ -106,7 +108,8 @@ record RootAccount(Accounts.Parts parts, Directory directory, Users users, Acces
         .toList();
   }
 
-  /// A password that a person has chosen stays.
+  /// Removes the account's password if it equals the key's secret. A password that the user has
+  /// chosen is kept.
   private Account withoutPasswordOf(Row<StoredKey> key, Account account) {
     return parts.passwords().matches(key.value().secret(parts.keys()), account.passwordHash())
         ? account.withPassword(Optional.empty())

@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
 
-/// The second factor of an account, as it is stored. Each try changes it, so all gateways together
-/// accept a code once, and count wrong codes together.
+/// The stored state of an account's second factor. Every attempt updates it, so that a code is
+/// accepted only once across all gateways, and wrong codes are counted across all of them.
 ///
-/// @param confirmed false until the person has shown that the app has the secret
-/// @param recoveryHashes the SHA-256 of each recovery code that is left
-/// @param failures wrong codes since the last right one
+/// @param confirmed false until the user has proved that the authenticator app has the secret
+/// @param recoveryHashes the SHA-256 of each unused recovery code
+/// @param failures the number of wrong codes since the last correct one
 record SecondFactor(
     SealedSecret secret,
     boolean confirmed,
@@ -41,7 +41,8 @@ record SecondFactor(
         secret, true, recoveryCodes.stream().map(SecondFactor::hash).toList(), usedStep, 0, 0);
   }
 
-  /// The state after a code of the app or a recovery code. It has no failures if the code is right.
+  /// Checks an authenticator code or a recovery code, and returns the new state. Its `failures` is
+  /// 0 if the code was correct.
   ///
   /// @throws MillraceException TOO_MANY_REQUESTS
   SecondFactor after(String code, MasterKeys keys, long nowMillis) {

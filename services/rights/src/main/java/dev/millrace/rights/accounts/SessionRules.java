@@ -6,15 +6,16 @@ import dev.millrace.signin.SignInSettings;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/// How long sessions last, and who may have one. An idle limit is a near end that each use moves
-/// on, so a session that has ended stays so when the limit is raised.
+/// Decides how long sessions last, and who may have one. The idle timeout is stored as an early
+/// expiry that each use extends, so an expired session stays expired if the timeout is later
+/// raised.
 record SessionRules(Supplier<SignInSettings> settings) {
   private static final Duration LIFETIME = Duration.ofDays(30);
 
-  /// An end is stored again only when it has moved by more than this.
+  /// A session's expiry is rewritten only if it has moved by more than this.
   static final long SLACK_MILLIS = 10_000;
 
-  /// The end of a session that is used now.
+  /// The expiry of a session that is used now.
   long endMillis(Account account, long createdMillis, long nowMillis) {
     return Math.min(latestEndMillis(account, createdMillis), idleEndMillis(nowMillis));
   }
@@ -23,7 +24,7 @@ record SessionRules(Supplier<SignInSettings> settings) {
   long latestEndMillis(Account account, long createdMillis) {
     long lifetimeMillis = LIFETIME.toMillis();
     if (account.atProvider()) {
-      // So a person who works every day signs in again before the account is suspended.
+      // This makes a user who works every day sign in again before the account would be suspended.
       lifetimeMillis =
           Math.min(
               lifetimeMillis,
@@ -32,7 +33,7 @@ record SessionRules(Supplier<SignInSettings> settings) {
     return createdMillis + lifetimeMillis;
   }
 
-  /// The latest end that any session may have.
+  /// The latest expiry that the idle timeout allows for any session.
   long idleEndMillis(long nowMillis) {
     int minutes = settings.get().number(SignInKey.IDLE_MINUTES);
     return minutes == 0 ? Long.MAX_VALUE : nowMillis + Duration.ofMinutes(minutes).toMillis();

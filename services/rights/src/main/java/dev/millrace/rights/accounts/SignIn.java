@@ -71,7 +71,7 @@ final class SignIn {
     return beginSession(account, request.label().orElse(""), caller.address());
   }
 
-  /// The account with this name and password, here or in the directory.
+  /// Verifies a name and password, locally or against the directory, and returns the account.
   Optional<Account> verified(String typed, String password, String address) {
     Optional<Account> known = directory.bySignInName(typed);
     // The password of a local account never goes to the directory, and does not depend on it.
@@ -94,9 +94,10 @@ final class SignIn {
     });
   }
 
-  /// Uses a code up, or counts it as wrong and fails. The outcome is committed before it is told.
+  /// Consumes a second-factor code, or counts it as wrong and fails. The outcome is committed
+  /// before the caller learns it.
   ///
-  /// @return the factor after the code
+  /// @return the factor's new state
   SecondFactor requireCode(Account verified, String code, String address) {
     SecondFactor next =
         Records.retrying(() -> {
@@ -156,7 +157,8 @@ final class SignIn {
                 "current password: it is incorrect: type it again, or ask an administrator for a new one"));
   }
 
-  /// The account, if it is enabled and has this password. An unknown name takes the same time.
+  /// Returns the local account if it is enabled and has this password. An unknown name takes just
+  /// as long.
   private Optional<Account> local(String typed, String password, String address) {
     Optional<Account> known = directory.bySignInName(typed);
     Optional<String> hash = known.filter(Account::enabled).flatMap(Account::passwordHash);
@@ -170,13 +172,14 @@ final class SignIn {
     return Optional.empty();
   }
 
-  /// An unknown name may be a password in the wrong field, so it is not logged.
+  /// Records a failed sign-in. An unknown name isn't logged, because it may be a password typed
+  /// into the wrong field.
   static void logFailure(Audit audit, Optional<String> known, String address) {
     String shown = known.orElse("(unknown)");
     audit.record(claimed(shown, address), "sign-in-failed", shown);
   }
 
-  /// A name for the audit log.
+  /// Creates a caller without permissions, which only supplies a name for the audit log.
   static Caller claimed(String name, String address) {
     return new Caller("", name, Role.USER, false, List.of(), address);
   }

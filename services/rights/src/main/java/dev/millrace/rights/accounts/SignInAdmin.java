@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The operations with which administrators set up signing in, and its maintenance at a running
-/// gateway.
+/// The operations with which administrators configure sign-in, and the related background tasks of
+/// a gateway.
 record SignInAdmin(
     Accounts.Parts parts,
     Directory directory,
@@ -65,7 +65,8 @@ record SignInAdmin(
         duties.start(Duty.DEPARTURES, departures::runWhenDue));
   }
 
-  /// Returns false while the catalog can't take the settings, as before an upgrade is finished.
+  /// Stores the settings from a node's file. Returns false if the catalog can't accept them yet,
+  /// for example before an upgrade is finished.
   private boolean adopt(String node, Map<String, String> file) {
     try {
       if (settings.adopt(node, file)) {
@@ -79,7 +80,8 @@ record SignInAdmin(
     }
   }
 
-  /// Mapped groups are made at once, so that they can get rights before anyone signs in.
+  /// Applies changed settings. Mapped groups are created immediately, so that they can be given
+  /// permissions before anyone signs in.
   private void apply(Caller caller) {
     credentials.shortenSessions();
     SignInSettings present = settings.get();

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// One test of settings for signing in, which says what works and what is wrong.
+/// A single test of the sign-in settings, which reports what works and what is wrong.
 final class SignInProbe {
   private final SignInSettings settings;
   private final List<Account> accounts;

@@ -12,14 +12,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// A grant as it is stored, and the rules for changing a list of them.
+/// The stored form of a grant, and the rules for changing a list of grants.
 ///
-/// @param bucketId ties it to one bucket, so that it says nothing about a later one of that name
+/// @param bucketId ties the grant to one bucket, so that it doesn't apply to a later bucket with
+///   the same name
 record StoredGrant(long bucketId, Grant grant) {
-  /// The most grants of one account or group.
+  /// The maximum number of grants per account or group.
   private static final int MAX_GRANTS = 200;
 
-  /// The grants with these rights added.
+  /// Returns the grants with the requested permissions added.
   static List<StoredGrant> add(List<StoredGrant> grants, long bucketId, Rights request) {
     String prefix = folder(request);
     Set<Right> rights = new HashSet<>(request.rights());
@@ -41,9 +42,10 @@ record StoredGrant(long bucketId, Grant grant) {
     return next;
   }
 
-  /// The grants without these rights on a folder and on all folders in it.
+  /// Returns the grants without the requested permissions on a folder and its subfolders.
   ///
-  /// @throws MillraceException INVALID_ARGUMENT when a grant on a folder above would still give one
+  /// @throws MillraceException INVALID_ARGUMENT if a grant on a parent folder would still give one
+  ///   of them
   static List<StoredGrant> remove(List<StoredGrant> grants, Rights request) {
     String prefix = folder(request);
     List<StoredGrant> next = new ArrayList<>();

@@ -16,13 +16,13 @@ import dev.millrace.wire.seal.MasterKeys;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/// An access key as it is stored, under its id. A signature can only be verified with the secret
-/// itself, so each key has a data key that is wrapped by the master key. The secret is the first
-/// 160 bits of that data key in hexadecimal digits, unless it was chosen.
+/// The stored form of an access key, keyed by its id. Verifying a signature requires the secret
+/// itself, so each key has a data key that is wrapped by the master key. Unless the user chose the
+/// secret, it is the first 160 bits of that data key in hexadecimal.
 ///
-/// @param wrapped in hexadecimal digits
-/// @param parent of a temporary key: the access key that asked for it. Of a service account of the
-///   root user: the root key
+/// @param wrapped the wrapped data key, in hexadecimal
+/// @param parent for a temporary key, the access key that requested it. For a service account of
+///   the root user, the root key
 record StoredKey(
     String account,
     String user,
@@ -43,12 +43,12 @@ record StoredKey(
   private static final int SECRET_BYTES = 20;
   private static final int LABEL_CHARS = 200;
 
-  /// Names a key, and no later one with its id.
+  /// Identifies a key, and distinguishes it from later keys with the same id.
   record Parent(String id, long createdMillis) {}
 
-  /// A new key.
+  /// Creates a key.
   ///
-  /// @param secret absent for a random one
+  /// @param secret the chosen secret, or empty for a random one
   static StoredKey of(
       Accounts.Parts parts,
       Account account,
@@ -78,7 +78,8 @@ record StoredKey(
             () -> HexFormat.of().formatHex(dataKey(keys).reveal().toArray(), 0, SECRET_BYTES));
   }
 
-  /// What the requests of a temporary key must show. It tells nothing of the secret.
+  /// The session token that a temporary key's requests must carry. It reveals nothing about the
+  /// secret.
   String sessionToken(MasterKeys keys) {
     return Sha256.of(dataKey(keys).reveal().toArray()).toString();
   }
@@ -87,7 +88,7 @@ record StoredKey(
     return keys.unwrap(new WrappedKey(masterKey, Bytes.copyOf(HexFormat.of().parseHex(wrapped))));
   }
 
-  /// Whether the key has an end, a limit or a policy.
+  /// Whether the key has an expiry, a limit or a policy.
   boolean limited() {
     return expiresMillis.isPresent() || limit.isPresent() || policy.isPresent();
   }

@@ -44,8 +44,9 @@ public final class StoredSandboxPolicy implements SandboxSettings {
     return row.map(Row::value).orElse(SandboxPolicy.FULL_ONLY);
   }
 
-  /// A sole administrator account is the one with which the owner signs in to the console. Disabled
-  /// accounts count as others, because their files are still stored.
+  /// Whether there is at most one account, and that account is an administrator, which is taken to
+  /// be the owner's console sign-in. Disabled accounts count too, because their files are still
+  /// stored.
   @Override
   public boolean hasOnlyOwner() {
     List<Row<Account>> accounts = records.list(Account.KIND, "", Optional.empty(), 2).entries();

@@ -22,11 +22,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The settings for signing in, in the catalog, so that all gateways have the same. Thread-safe.
+/// Stores the sign-in settings in the catalog, so that all gateways share them. Thread-safe.
 final class StoredSettings {
   private static final String KEY = "settings";
 
-  /// The server to which each secret is sent.
+  /// Maps each secret setting to the setting that names the server it is sent to.
   private static final Map<SignInKey, SignInKey> RECEIVERS =
       Map.of(
           SignInKey.LDAP_BIND_PASSWORD,
@@ -34,20 +34,21 @@ final class StoredSettings {
           SignInKey.OIDC_CLIENT_SECRET,
           SignInKey.OIDC_ISSUER);
 
-  /// A node of an older format can't read settings that have one of these.
+  /// Nodes with an older format can't read settings that include any of these keys.
   private static final List<SignInKey> SINCE_MOVES =
       List.of(SignInKey.OIDC_SUBJECT_CLAIM, SignInKey.OIDC_REFRESH_TOKENS);
 
-  /// The values that differ from their defaults, by path.
+  /// The values that differ from their defaults, keyed by setting path.
   ///
-  /// @param nodes for a path in a `millrace.toml`, the node that has set it last
+  /// @param nodes for each path that comes from a `millrace.toml`, the node that set it last
   record Stored(
       Map<String, String> values, Map<String, SealedSecret> secrets, Map<String, String> nodes) {}
 
   static final Kind<Stored> KIND =
       new Kind<>("sign-in", Stored.class, Kind.Access.ACCOUNTS).since(FeatureFormat.INDEXES);
 
-  /// One revision of the settings. It keeps the provider's keys, and which LDAP server answers.
+  /// One revision of the settings, with the clients that cache the provider's keys and the
+  /// responsive LDAP server.
   record Loaded(
       long revision,
       SignInSettings settings,
@@ -90,7 +91,8 @@ final class StoredSettings {
     return known;
   }
 
-  /// Applies changes. No one can read a stored secret, so it is not sent to a new server either.
+  /// Applies changes to the settings. Changing a server requires re-entering its secret, because
+  /// otherwise a stored secret, which nobody may read, could be sent to a new server.
   static SignInSettings changed(SignInSettings before, Map<String, String> changes) {
     SignInSettings after = before.with(changes);
     RECEIVERS.forEach((secret, server) -> {
@@ -114,9 +116,10 @@ final class StoredSettings {
         });
   }
 
-  /// Takes the values in a node's file, and resets those that it had at its last start only.
+  /// Adopts the values from a node's settings file, and resets those that the file contained at the
+  /// node's previous start but no longer does.
   ///
-  /// @return whether anything has changed
+  /// @return whether anything changed
   boolean adopt(String node, Map<String, String> file) {
     return Records.retrying(() -> {
       Loaded before = load();

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// The keys that STS gives out. An id is `MT`, the time of its end, and random digits. So the keys
-/// that have ended sort first, and each new key deletes some of them. Thread-safe.
+/// The temporary access keys that STS issues. An id consists of `MT`, the expiry time and random
+/// digits. Expired keys therefore sort first, and issuing a key deletes some of them. Thread-safe.
 final class TemporaryKeys {
   static final Pattern ID = Pattern.compile("MT[0-9A-F]{28}");
 
@@ -30,9 +30,9 @@ final class TemporaryKeys {
     this.directory = directory;
   }
 
-  /// Makes a key for the caller's account.
+  /// Creates a key for the caller's account.
   ///
-  /// @param parent the access key that asks; absent for a web token
+  /// @param parent the access key that made the request, or empty for a web token
   S3Access.TemporaryKey issue(Caller caller, Optional<String> parent, S3Access.Session session) {
 
     Account account = directory.named(caller, Optional.empty(), "access keys").value();

@@ -9,12 +9,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/// Limits wrong passwords, with the generic cell rate algorithm. There are three limits: for one
-/// name from one address, for one name, and for one address. The first is the tightest. So a single
-/// address can't lock a name for others, and guesses at one name don't lock the other people at
-/// that address. Each gateway counts by itself. Thread-safe.
+/// Rate-limits wrong passwords, using the generic cell rate algorithm. There are three limits: per
+/// name and address, per name, and per address. The first is the tightest, so a single address
+/// can't lock others out of a name, and guesses at one name don't lock out other users at that
+/// address. Each gateway counts independently. Thread-safe.
 public final class Throttle {
-  /// The most counters. When there are more, the one that was used least recently is forgotten.
+  /// The maximum number of counters. Beyond it, the least recently used one is dropped.
   private static final int COUNTERS = 30_000;
 
   private static final int NAME_CHARS = 64;
@@ -24,7 +24,7 @@ public final class Throttle {
 
   private final Clock clock;
 
-  /// Holds, for each counter, the time at which it has its whole burst again.
+  /// Maps each counter to the time at which its full burst is available again.
   @GuardedBy("this")
   private final LinkedHashMap<String, Long> fullAtNanos = new LinkedHashMap<>();
 
@@ -32,9 +32,10 @@ public final class Throttle {
     this.clock = clock;
   }
 
-  /// Checks a password, unless there were too many wrong ones. Only a wrong one is counted.
+  /// Runs a password check, unless there have been too many wrong attempts. Only wrong attempts are
+  /// counted.
   ///
-  /// @param name what the password protects
+  /// @param name identifies the account or other resource that the password protects
   /// @return the result of `check`
   /// @throws MillraceException TOO_MANY_REQUESTS
   public boolean attempt(String name, String address, BooleanSupplier check) {

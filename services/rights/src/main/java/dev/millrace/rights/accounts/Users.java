@@ -62,10 +62,10 @@ final class Users {
         directory.accounts().stream().map(it -> directory.view(it, groups)).toList());
   }
 
-  /// Makes an account and its bucket. A bucket that exists already may hold the files of others, so
-  /// the account gets no right on it.
+  /// Creates an account and a bucket with the same name. If that bucket already exists, it may
+  /// contain other users' files, so the account gets no permissions on it.
   ///
-  /// @param with further changes, which are committed together with the account
+  /// @param with additional changes to commit together with the account
   Account add(Caller caller, AddUser request, List<RecordChange> with) {
     String name = Directory.checkedName("account", request.name());
     Account account =
@@ -78,7 +78,7 @@ final class Users {
     return create(caller, account, with);
   }
 
-  /// An account with a new id, which is not stored yet.
+  /// Returns an account with a new id, without storing it.
   Account blank(String name) {
     return Account.of(Text.hex(parts.random().nextLong()), name, parts.clock().currentMillis());
   }
@@ -102,7 +102,7 @@ final class Users {
             "account '" + name + "': it already exists: choose another name",
             e);
       }
-      var _ = claimAlias(account); // It fails with the cause when that was taken meanwhile.
+      var _ = claimAlias(account); // Throws the real cause if the alias is taken.
       throw e;
     }
     return withOwnBucket(caller, account);
@@ -134,7 +134,7 @@ final class Users {
     return grantAll(caller, account.name(), bucket);
   }
 
-  /// Gives an account all rights on a bucket that was just made for it.
+  /// Gives an account all permissions on a bucket that was just created for it.
   Account grantAll(Caller caller, String name, Bucket bucket) {
     var all = new Rights(name, bucket.name(), "", EnumSet.allOf(Right.class));
     return update(
@@ -217,8 +217,9 @@ final class Users {
     });
   }
 
-  /// The changes that store an account. When it stops being active or gets another way to sign in,
-  /// its invitation, its refresh token and its sessions end, except the caller's own.
+  /// Returns the changes that store an updated account. If it is no longer active or its sign-in
+  /// method has changed, they also revoke its invitation, its refresh token and its sessions,
+  /// except the caller's own.
   List<RecordChange> replacing(Caller caller, Row<Account> row, Account next) {
     List<RecordChange> changes = new ArrayList<>(List.of(Account.KIND.replace(row, next)));
     if (!next.alias().equals(row.value().alias())) {
@@ -254,7 +255,7 @@ final class Users {
         .toList();
   }
 
-  /// Returns the account, unless it belongs to a directory or a provider.
+  /// Returns the account if it is local, and fails if it is linked to a directory or provider.
   static Account requireLocal(Account account) {
     if (account.external().isPresent()) {
       throw MillraceException.invalid(

@@ -18,9 +18,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// What administrators withhold from one account or from all. Thread-safe.
+/// The capabilities that administrators have disabled, for one account or for everyone.
+/// Thread-safe.
 public final class Withheld {
-  /// The record is stored under the id of an account, or under [#ALL].
+  /// The disabled capabilities, keyed by account id or by [#ALL].
   record Stored(Set<Capability> capabilities) {
     Stored {
       capabilities = Collections.unmodifiableSet(new TreeSet<>(capabilities));
@@ -44,7 +45,7 @@ public final class Withheld {
     this.cache = new ExpiringCache<>(parts.clock());
   }
 
-  /// The change that withholds the capabilities of S3 from a new account.
+  /// Returns the change that disables the S3 capabilities for a new account.
   public static RecordChange safeChoice(String accountId) {
     return KIND.put(accountId, new Stored(Capability.ofS3()));
   }
@@ -54,13 +55,14 @@ public final class Withheld {
     handlers.add(AccessOperations.WITHHOLD, this::change);
   }
 
-  /// Whether public access is off, also where a policy or an ACL gives it. The answer is at most a
-  /// second old.
+  /// Whether public access is disabled, even where a policy or an ACL grants it. The result is at
+  /// most a second old.
   public boolean publicAccessOff() {
     return cache.get(ALL, this::read).contains(Capability.PUBLIC);
   }
 
-  /// Whether a caller lacks a capability. Only [#publicAccessOff] binds administrators.
+  /// Whether a capability is disabled for a caller. Only [#publicAccessOff] applies to
+  /// administrators.
   public boolean from(Caller caller, Capability capability) {
     return caller.administrator()
         ? capability == Capability.PUBLIC && publicAccessOff()
@@ -68,7 +70,7 @@ public final class Withheld {
             || cache.get(caller.id(), this::read).contains(capability);
   }
 
-  /// The ACCESS_DENIED for a caller that lacks a capability.
+  /// Returns the ACCESS_DENIED error for a caller whose capability is disabled.
   public static MillraceException refusal(Capability capability) {
     String what =
         switch (capability) {

@@ -16,9 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Looks up what the audit log needs and a call does not return. It checks no rights. Thread-safe.
+/// Looks up details that the audit log needs but that a call doesn't return. It checks no
+/// permissions. Thread-safe.
 record AuditFacts(Catalog catalog) {
-  /// Whether this is the delete marker whose removal brings a file back.
+  /// Whether `ref` is the delete marker whose removal restores a file.
   boolean hidesFile(ObjectRef ref) {
     if (ref.version().isEmpty()) {
       return false;
@@ -41,8 +42,8 @@ record AuditFacts(Catalog catalog) {
     return catalog.query(new CatalogQuery.GetVersion(ref)) instanceof DeleteMarker;
   }
 
-  /// The versions that a job reads, or from which the answer that it reuses was computed. Absent
-  /// when the catalog does not answer.
+  /// The versions that a job reads or, if it reuses a result, that the result was computed from.
+  /// Empty if the catalog query fails.
   Optional<List<ObjectRef>> inputs(JobInfo job) {
     try {
       JobSpec spec =

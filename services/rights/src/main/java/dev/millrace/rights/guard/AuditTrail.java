@@ -14,14 +14,14 @@ import dev.millrace.rights.quotas.StoredQuotas;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/// The audit log, for the calls of one caller.
+/// Writes audit log entries for one caller's actions.
 record AuditTrail(Caller caller, Audit audit, StoredQuotas quotas) {
-  /// Names the caller in the feeds of buckets.
+  /// Identifies the caller in buckets' change feeds.
   FeedOrigin origin() {
     return FeedOrigin.current().by(caller.name(), caller.address());
   }
 
-  /// A new bucket. It also counts for the quota of its maker.
+  /// Records the creation of a bucket, and charges the bucket to its creator's quota.
   void madeBucket(BucketName name) {
     administered("make-bucket", name.value());
     if (!caller.home()) {
@@ -29,12 +29,12 @@ record AuditTrail(Caller caller, Audit audit, StoredQuotas quotas) {
     }
   }
 
-  /// A change to the buckets, the machines or their keys.
+  /// Records an administrative change to buckets, machines or their keys.
   void administered(String action, String subject) {
     audit.record(caller, action, subject);
   }
 
-  /// Work on files or jobs.
+  /// Records an action on files or jobs.
   void worked(String action, Object subject) {
     audit.record(caller, action, subject.toString());
   }
@@ -43,15 +43,15 @@ record AuditTrail(Caller caller, Audit audit, StoredQuotas quotas) {
     audit.record(caller, event);
   }
 
-  /// A put. Those of the home's token are left out: they show nothing to anyone, and a large upload
-  /// would fill the log with them.
+  /// Records an upload. Uploads with the home's token are omitted, because they disclose nothing to
+  /// anyone, and a large upload would flood the log.
   void stored(ObjectInfo version) {
     if (!caller.home()) {
       worked("put", version.ref());
     }
   }
 
-  /// A read that its caller repeats every second or so.
+  /// Records a read that the caller repeats every second or so, at most once an hour.
   void polled(String action, String subject) {
     audit.recordHourly(caller, Event.of(action, subject));
   }
@@ -64,7 +64,8 @@ record AuditTrail(Caller caller, Audit audit, StoredQuotas quotas) {
     audit.refused(caller, right.word(), bucket + "/" + key);
   }
 
-  /// An object whose download is reported when its bytes are asked for. Opening alone is not one.
+  /// Wraps an open object so that a download is recorded when its bytes are requested. Merely
+  /// opening it doesn't count.
   OpenObject watched(OpenObject object) {
     return new OpenObject() {
       @Override

@@ -10,7 +10,7 @@ import dev.millrace.model.cluster.LedgerReport;
 import java.util.List;
 import java.util.Optional;
 
-/// Reports what an administrator changes on a node. Thread-safe.
+/// Writes an administrator's changes on a node to the audit log. Thread-safe.
 final class AuditedAdmin implements Admin {
   private final Admin admin;
   private final AuditTrail trail;

@@ -19,7 +19,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/// Reports what an administrator changes in a cluster. No secret reaches the log. Thread-safe.
+/// Writes an administrator's changes to a cluster to the audit log, without any secrets.
+/// Thread-safe.
 final class AuditedCluster implements ClusterAdmin {
   private final ClusterAdmin cluster;
   private final AuditTrail trail;

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Reports the changes that have succeeded, and the downloads that begin. It checks no rights.
+/// Writes successful file changes and started downloads to the audit log. It checks no permissions.
 /// Thread-safe.
 final class AuditedFiles implements Files {
   private final Files files;

@@ -14,8 +14,8 @@ import dev.millrace.model.ObjectRef;
 import java.util.Map;
 import java.util.Set;
 
-/// Reports the transfers of an administrator that go by a plan. Thread-safe.
-
+/// Writes an administrator's direct transfers, which use a transfer plan, to the audit log.
+/// Thread-safe.
 final class AuditedPlans implements Plans {
   private final Plans plans;
   private final AuditTrail trail;

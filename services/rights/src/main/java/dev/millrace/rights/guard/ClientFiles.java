@@ -17,29 +17,29 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.function.Function;
 
-/// The files as programs with a [ClientKey] use them over ZeroMQ. A key's rights hold in all
-/// buckets but those of Millrace itself. A refusal is ACCESS_DENIED. Thread-safe.
+/// File access for programs that use a [ClientKey] over ZeroMQ. A key's permissions apply to all
+/// buckets except Millrace's system buckets. Denied requests fail with ACCESS_DENIED. Thread-safe.
 public final class ClientFiles {
   private final Function<Caller, Files> audited;
 
-  /// @param audited gives the files, without checks, for the caller that stands for a key
+  /// @param audited returns audited but unchecked file access for the caller that represents a key
   public ClientFiles(Function<Caller, Files> audited) {
     this.audited = audited;
   }
 
-  /// Opens a file with the rights of a client's key.
+  /// Opens a file with a client key's permissions.
   public OpenObject open(ClientKey key, ObjectRef ref, ByteRange range) {
     return files(key, ClientRight.READ, ref.bucket()).open(ref, range);
   }
 
-  /// Stores a file with the rights of a client's key.
+  /// Stores a file with a client key's permissions.
   ///
-  /// @param request the gateway has chosen its version id, not the client
+  /// @param request a request whose version id was chosen by the gateway, not the client
   public ObjectInfo put(ClientKey key, PutRequest request, InputStream body) {
     return files(key, ClientRight.WRITE, request.bucket()).put(request, body);
   }
 
-  /// Lets a key pass that has the right.
+  /// Fails with ACCESS_DENIED unless the key has the permission.
   public static void require(ClientKey key, ClientRight right) {
     if (!key.rights().contains(right)) {
       throw new MillraceException(

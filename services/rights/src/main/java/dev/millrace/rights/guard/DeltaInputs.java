@@ -22,13 +22,14 @@ import java.util.Optional;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Adds the log of a Delta table to a query that names only some of the table's files. Without the
-/// log, the query would read deleted rows. With `--each` no task gets the log, so the files are
-/// looked up in it here.
+/// Adds a Delta table's log to the inputs of a query that selects only some of the table's files.
+/// Without the log, the query would read deleted rows. With `--each`, no task receives the log, so
+/// this class checks the files against it instead.
 ///
-/// Only the guard can do this: it must find a log that the caller may not read, and then refuse.
+/// Only the guard can do this, because it must be able to find a log that the caller may not read,
+/// and then reject the query.
 ///
-/// @param files without any checks
+/// @param files unchecked file access
 record DeltaInputs(Versions versions, Files files, DeltaLogReader reader, Caller caller) {
   private static final int KEYS_AT_ONCE = 20_000;
 
@@ -70,7 +71,8 @@ record DeltaInputs(Versions versions, Files files, DeltaLogReader reader, Caller
     }
   }
 
-  /// Returns an input without the logs in it. Fails unless all its rows count.
+  /// Prepares an input for `--each` by excluding the logs in it. Fails if a selected file has rows
+  /// that its table's log has removed.
   private PrefixInput forEachFile(PrefixInput input) {
     KeySelection named =
         input
@@ -112,7 +114,7 @@ record DeltaInputs(Versions versions, Files files, DeltaLogReader reader, Caller
     return keys(input.bucket(), input.prefix()).filter(key -> input.selects(input.bucket(), key));
   }
 
-  /// The folders of the logs that concern an input, and that it does not select itself.
+  /// Returns the log folders that apply to an input, but that the input doesn't select itself.
   private Stream<String> logs(PrefixInput input) {
     Stream<String> above =
         DeltaNames.enclosingFolders(input.prefix()).stream()

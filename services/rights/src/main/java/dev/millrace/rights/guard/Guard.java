@@ -36,12 +36,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Gives each caller the files, jobs and administration that the caller may use. Thread-safe. See
-/// decision 43.
+/// Enforces permissions by giving each caller a view of the files, jobs and administration that it
+/// may use. Thread-safe. See decision 43.
 ///
-/// A user's calls pass [UserFiles] and [UserJobs]. These implement each method themselves and
-/// forward none unchecked: a new abstract method does not compile until it has a check, and a new
-/// default method can only call the checked ones. Users get no [Admin] and no [Plans] at all.
+/// An ordinary user's calls go through [UserFiles] and [UserJobs]. These implement every method
+/// explicitly and forward none unchecked: a new abstract method doesn't compile until it has a
+/// check, and a new default method can only call the checked ones. Ordinary users get no [Admin] or
+/// [Plans] at all.
 public final class Guard implements RightCheck {
   private static final int MAX_IDEMPOTENCY_KEYS = 20_000;
 
@@ -57,7 +58,7 @@ public final class Guard implements RightCheck {
   private final DenyCheck denials;
   private final Predicate<Caller> mayDestroy;
 
-  /// @param backend without any checks
+  /// @param backend the implementation, which performs no checks
   public Guard(
       Millrace backend,
       Catalog catalog,
@@ -77,8 +78,8 @@ public final class Guard implements RightCheck {
     this.owners = new JobOwners(backend::jobs);
   }
 
-  /// Whether a caller has a right on a key: as an administrator, by a grant, or because it is the
-  /// result of one of the caller's jobs.
+  /// Whether a caller has a permission on a key: as an administrator, through a grant, or because
+  /// the key is the result of one of the caller's jobs.
   @Override
   public boolean may(Caller caller, Right right, BucketName bucket, String key) {
     return caller.administrator()
@@ -104,7 +105,8 @@ public final class Guard implements RightCheck {
     return denials;
   }
 
-  /// The results and inputs of an account's own jobs are not protected.
+  /// Fails if destroying versions is disabled for the caller. This doesn't protect the results and
+  /// inputs of an account's own jobs.
   private void requireDestroy(
       Caller caller, BucketName bucket, String key, BooleanSupplier hasBytes) {
     if (!bucket.system() && !mayDestroy.test(caller) && hasBytes.getAsBoolean()) {
@@ -155,8 +157,8 @@ public final class Guard implements RightCheck {
     return jobs(caller, (jobs, request) -> ((PrimaryJobs) jobs).submit(id, request));
   }
 
-  /// Returns the jobs of a rule's owner. A submitted job gets this id, so that it is accepted only
-  /// once. It is never trusted, because rules process other people's uploads.
+  /// Returns the jobs interface for a rule's owner. A submitted job gets this id, so that it is
+  /// accepted only once. It is never trusted, because rules process other people's uploads.
   public Jobs jobs(Caller caller, JobId id) {
     return jobs(
         caller,
@@ -183,16 +185,18 @@ public final class Guard implements RightCheck {
     return caller.administrator() ? jobs : new UserJobs(jobs, new Rights(trail(caller), owners));
   }
 
-  /// Fails with ACCESS_DENIED for a user.
+  /// Fails with ACCESS_DENIED unless the caller is an administrator.
   public Admin admin(Caller caller) {
     Permission.ADMINISTRATOR.check(caller, "machines");
     return new AuditedAdmin(backend.admin(), trail(caller));
   }
 
-  /// A plan has the data key of a version. Copies and reused answers share that key, and the passes
-  /// of a plan stay valid after a right was taken away. So the bytes of users go through a gateway.
+  /// Returns transfer plans, which only administrators get. A plan contains a version's data key,
+  /// which copies and reused results share, and its tokens stay valid after a permission is
+  /// revoked. Ordinary users' data therefore goes through a gateway.
   ///
-  /// @throws MillraceException UNSUPPORTED for a user, on which clients do without a plan
+  /// @throws MillraceException UNSUPPORTED for an ordinary user, which makes clients transfer
+  ///   without a plan
   public Plans plans(Caller caller) {
     Permission.SIGNED_IN.check(caller, "plan");
     if (!caller.administrator()) {
@@ -202,7 +206,8 @@ public final class Guard implements RightCheck {
     return new AuditedPlans(backend.plans(), trail(caller));
   }
 
-  /// Makes a call that checks rights by itself. For a user, its failure names nothing of others.
+  /// Makes a call that checks permissions itself. For an ordinary user, information about other
+  /// users is removed from its error.
   public <T> T censored(Caller caller, Supplier<T> call) {
     return caller.administrator() ? call.get() : Refusals.censored(call);
   }

@@ -13,18 +13,19 @@ import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import dev.millrace.records.audit.Audit;
 
-/// A node as the command sees it that has opened its home. It logs the work on files and jobs as a
-/// running node does for the home's token, and loads nothing of accounts. Thread-safe.
+/// The view of a node for a CLI command that has opened the home directly. It audits file and job
+/// operations as a running node does for the home's token, and doesn't load any accounts.
+/// Thread-safe.
 public final class HomeCommand implements Millrace {
   private final Millrace node;
   private final Audit audit;
   private final Guard guard;
 
-  /// @param node is closed with this
+  /// @param node closed when this object is closed
   public HomeCommand(Millrace node, Catalog catalog, IdSource ids, Clock clock) {
     this.node = node;
     this.audit = Audit.shortLived(new Records(catalog), clock, ids);
-    // No policy binds the holder of the home.
+    // No policy applies to whoever has the home.
     this.guard = new Guard(node, catalog, audit, ids, (_, _, _) -> false, _ -> true);
   }
 

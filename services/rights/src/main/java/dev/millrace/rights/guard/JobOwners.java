@@ -13,9 +13,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Finds the owners of jobs. An owner never changes, so the recent ones are remembered.
-/// Thread-safe.
-
+/// Finds the owners of jobs. An owner never changes, so recent results are cached. Thread-safe.
 final class JobOwners {
   private static final int CACHED_OWNERS = 10_000;
 
@@ -23,7 +21,7 @@ final class JobOwners {
 
   private final LruMap<JobId, Optional<JobOwner>> known = new LruMap<>(CACHED_OWNERS);
 
-  /// @param jobs without any checks
+  /// @param jobs unchecked access to the jobs
   JobOwners(Supplier<Jobs> jobs) {
     this.jobs = jobs;
   }

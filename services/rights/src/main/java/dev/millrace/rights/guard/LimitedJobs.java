@@ -26,17 +26,19 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The jobs of a limited token: queries that publish nothing, over files that the token may read.
-/// It can follow the jobs that it has submitted itself, but can't list any. Thread-safe.
+/// The jobs interface for a restricted token, which may only run queries that publish nothing, over
+/// files that it may read. The token can follow the jobs that it submitted, but can't list any.
+/// Thread-safe.
 final class LimitedJobs implements Jobs {
-  /// The bits of a job's id that name its token. The others keep two ids of one token apart.
+  /// The bits of a job id that identify the submitting token. The remaining bits distinguish that
+  /// token's jobs.
   private static final long MARK_MASK = (1L << 40) - 1;
 
   private final Jobs unchecked;
   private final UserJobs own;
   private final Rights rights;
 
-  /// The jobs whose inputs were checked. The rights of an instance never change.
+  /// The jobs whose inputs have been checked. An instance's permissions never change.
   private final Set<JobId> permitted = ConcurrentHashMap.newKeySet();
 
   /// @param jobs makes the account the owner of new jobs
@@ -46,8 +48,8 @@ final class LimitedJobs implements Jobs {
     this.rights = rights;
   }
 
-  /// The id with the mark of the caller's token. Callers can't choose ids, so any gateway
-  /// recognises a token's jobs without a record.
+  /// Returns the id with a hash of the caller's token embedded in it. Callers can't choose ids, so
+  /// any gateway can recognise a token's jobs without a stored record.
   static JobId marked(Id128 id, Caller caller) {
     long kept = id.low() & ~MARK_MASK;
     byte[] hash =
@@ -82,7 +84,8 @@ final class LimitedJobs implements Jobs {
     return id;
   }
 
-  /// A query without files has no input that would keep out a token for uploads.
+  /// Whether the token may read at all. A query without files has no input check that would reject
+  /// an upload-only token.
   private boolean readsAnything() {
     return rights.caller().limit().orElseThrow().rights().contains(Right.READ);
   }

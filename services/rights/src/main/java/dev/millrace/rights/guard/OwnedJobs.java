@@ -31,8 +31,8 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Makes the caller the owner of new jobs, and audits what changes a job or reads its answer. It
-/// checks no rights. Thread-safe.
+/// Makes the caller the owner of new jobs, and audits the calls that change a job or read its
+/// result. It checks no permissions. Thread-safe.
 final class OwnedJobs implements Jobs {
   private static final int AUDITED_INPUTS = 10;
 
@@ -63,8 +63,9 @@ final class OwnedJobs implements Jobs {
     return started(submission.apply(jobs, withTrust(request).ownedBy(owner())), origin);
   }
 
-  /// A request can give up trust but can't claim it. So a job stays untrusted when an administrator
-  /// repeats it with the options that it had as another account's or a rule's.
+  /// Sets whether the job is trusted. A request can give up trust but can't claim it, so a job
+  /// stays untrusted when an administrator repeats it with the options that it had as another
+  /// account's or a rule's job.
   private JobRequest withTrust(JobRequest request) {
     boolean trusted =
         trail.caller().administrator()
@@ -87,7 +88,7 @@ final class OwnedJobs implements Jobs {
     return progress;
   }
 
-  /// The first inputs, as the caller has named them.
+  /// Describes the first few inputs for the audit log, as the caller named them.
   private static String inputs(JobRequest request) {
     Optional<Step> step = request.program().settings().step();
     if (step.isPresent()) {
@@ -109,7 +110,7 @@ final class OwnedJobs implements Jobs {
         + (more > 0 ? " and " + more + " more" : "");
   }
 
-  /// When an administrator repeats the job of another, the new job is the administrator's.
+  /// If an administrator repeats another user's job, the new job belongs to the administrator.
   @Override
   public JobProgress again(JobId id) {
     JobSpec earlier = jobs.progress(id).job().spec();

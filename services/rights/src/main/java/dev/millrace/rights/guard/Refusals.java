@@ -9,15 +9,16 @@ import dev.millrace.model.Missing;
 import java.util.Locale;
 import java.util.function.Supplier;
 
-/// The failures that a user is told. None names anything that the user has not named.
+/// Builds the errors that ordinary users see, which never mention a name that the user didn't
+/// supply.
 final class Refusals {
-  /// The remedy for a missing bucket. That for administrators may suggest the bucket of another
-  /// user.
+  /// The remedy for a missing bucket. The administrators' version may suggest another user's
+  /// bucket.
   private static final String LIST_YOURS = "run 'millrace ls' to list your buckets";
 
   private Refusals() {}
 
-  /// Returns the failure for a bucket that is missing, and for one on which the user has no right.
+  /// Returns the error for both a missing bucket and a bucket on which the user has no permissions.
   static MillraceException noSuchBucket(BucketName bucket) {
     return Missing.bucket(bucket, LIST_YOURS);
   }
@@ -34,12 +35,12 @@ final class Refusals {
         ErrorCode.ACCESS_DENIED, what + ": only administrators can do this: ask an administrator");
   }
 
-  /// Makes a call to the backend, whose failures are written for administrators.
+  /// Calls the backend, and removes anything that only administrators may see from its error.
   static <T> T censored(Supplier<T> call) {
     try {
       return call.get();
     } catch (MillraceException e) {
-      if (e.code() == ErrorCode.BUSY) { // Its message counts the work of others.
+      if (e.code() == ErrorCode.BUSY) { // The message would reveal others' work.
         throw new MillraceException(
             e.code(), "node: it is too busy for this request: try again later");
       }
@@ -52,7 +53,7 @@ final class Refusals {
     }
   }
 
-  /// Returns what a user may see of a failure that exists only as text, such as that of a job.
+  /// Censors an error that exists only as text, such as a job's failure message.
   static String censored(String message) {
     return Missing.withBucketRemedy(message, LIST_YOURS);
   }

@@ -16,18 +16,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// What one user may do with which keys. Grants count only in ordinary buckets. In the buckets of
-/// Millrace itself a user has these rights, and no others:
+/// Decides what one ordinary user may do with which keys. Grants apply only to ordinary buckets. In
+/// Millrace's system buckets, a user has exactly these permissions:
 ///
-/// | bucket | keys | rights |
+/// | bucket | keys | permissions |
 /// |---|---|---|
-/// | `.inputs`, `.programs` | those that begin with the account's id and `:` | read, write, delete |
-/// | `.results` | those that begin with the id of an own job | read, delete, share |
+/// | `.inputs`, `.programs` | those that start with the account id and `:` | read, write, delete |
+/// | `.results` | those that start with the id of one of the user's jobs | read, delete, share |
 /// | `.logs` | the same | read |
 final class Rights {
   private static final Pattern JOB_ID = Pattern.compile("[0-9a-f]{32}");
 
-  /// The most jobs that one listing of results or logs covers.
+  /// The maximum number of jobs that one listing of results or logs may cover.
   private static final int LISTED_JOBS = 50_000;
 
   private final Caller caller;
@@ -48,9 +48,10 @@ final class Rights {
     return owners.owns(caller, job);
   }
 
-  /// @param key or a prefix: the right then holds for all keys that begin with it
+  /// @param key a key, or a prefix to check the permission for all keys that start with it
   boolean may(Right right, BucketName bucket, String key) {
-    // A limited token has only its grants, because a job may have read what lies outside of them.
+    // A restricted token has only its grants, because the account's jobs may have read files
+    // outside them.
     if (!bucket.system() || caller.limit().isPresent()) {
       return caller.may(right, bucket, key);
     }
@@ -64,10 +65,11 @@ final class Rights {
     return ofOwner && job(key).filter(this::owns).isPresent();
   }
 
-  /// The key that the user means, once the right on it is checked.
+  /// Checks a permission, and returns the actual key that the user's key maps to.
   ///
-  /// @throws MillraceException the same whether or not the key exists: NO_SUCH_BUCKET for a bucket
-  ///   without any right, NO_SUCH_KEY among the results and logs, otherwise ACCESS_DENIED
+  /// @throws MillraceException an error that doesn't depend on whether the key exists:
+  ///   NO_SUCH_BUCKET if the user has no permissions in the bucket, NO_SUCH_KEY for results and
+  ///   logs, and otherwise ACCESS_DENIED
   String require(Right right, BucketName bucket, String named) {
     String key = meant(bucket, named);
     if (may(right, bucket, key)) {
@@ -92,8 +94,9 @@ final class Rights {
         named.bucket(), require(right, named.bucket(), named.key()), named.version());
   }
 
-  /// Each user has a part of `.inputs` and `.programs`, and a key that is not in it is moved there.
-  /// So commands need not know who they are, and no one finds or replaces the files of another.
+  /// Maps a key in `.inputs` or `.programs` into the user's private prefix, unless it is already
+  /// there. Clients therefore don't need to know their account id, and nobody can find or replace
+  /// another user's files.
   String meant(BucketName bucket, String named) {
     return isPersonal(bucket) && !named.startsWith(personalPrefix())
         ? personalPrefix() + named
@@ -112,8 +115,8 @@ final class Rights {
     }
   }
 
-  /// The parts of a bucket on which the user has a right, among the keys that begin with `prefix`.
-  /// For a prefix that the user may not read as a whole.
+  /// Returns the parts of a bucket under `prefix` on which the user has some permission. Use it for
+  /// a prefix that the user may not read as a whole.
   List<VisibleListing.Part> partsUnder(BucketName bucket, String prefix) {
     Stream<VisibleListing.Part> parts;
     if (!bucket.system()) {

@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// The files as far as a user has [Rights] on them. Thread-safe.
+/// File access that is restricted to an ordinary user's [Rights]. Thread-safe.
 final class UserFiles implements Files {
   private final Files files;
   private final Rights rights;
@@ -69,7 +69,7 @@ final class UserFiles implements Files {
   public ObjectInfo put(PutRequest request, InputStream body) {
     ObjectKey key = rights.require(Right.WRITE, request.bucket(), request.key());
     if (!(request.precondition() instanceof Precondition.None)) {
-      rights.require(Right.READ, request.bucket(), key); // Its failure tells what is there.
+      rights.require(Right.READ, request.bucket(), key); // A failure reveals what exists.
     }
     if (!request.s3().tags().isEmpty()) {
       requireForTags(S3Action.TAG_NEW_OBJECT, KeyScope.of(request.bucket(), key));
@@ -81,9 +81,10 @@ final class UserFiles implements Files {
     denials.require(rights.caller(), action, file, "the tags of " + file);
   }
 
-  /// A copy has the tags of its source. They are looked up only where a policy is about them.
+  /// Checks that the caller may copy the source's tags, which a copy inherits. The tags are looked
+  /// up only if a policy concerns them.
   ///
-  /// @return the source, or its version that was found to have no tags
+  /// @return the source, or the exact version that was found to have no tags
   private ObjectRef withPermittedTags(ObjectRef source, KeyScope target) {
     KeyScope from = KeyScope.of(source.bucket(), source.key());
     if (!denials.mayDeny(rights.caller(), S3Action.GET_OBJECT_TAGGING, from)

@@ -36,8 +36,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// The jobs of one user. The job of another is NO_SUCH_JOB, like one that does not exist. Whatever
-/// starts tasks checks the present rights on the program, the inputs and the output. Thread-safe.
+/// The jobs interface for one ordinary user. Another user's job is reported as NO_SUCH_JOB, as if
+/// it didn't exist. Every call that starts tasks checks the user's current permissions on the
+/// program, the inputs and the output. Thread-safe.
 final class UserJobs implements Jobs {
   private final Jobs jobs;
   private final Rights rights;
@@ -73,7 +74,8 @@ final class UserJobs implements Jobs {
     return shown(() -> jobs.submit(permitted.with(request.orphans())));
   }
 
-  /// The balancer looks for companions in the folders of the inputs.
+  /// Requires read permission on the inputs' folders, because the balancer looks for companion
+  /// files there.
   private void requireCompanions(JobRequest request) {
     if (request.program().settings().companions().isEmpty()) {
       return;
@@ -137,7 +139,8 @@ final class UserJobs implements Jobs {
         .orElse(bound);
   }
 
-  /// A command can delete and rename files in any folder that it can write to.
+  /// Checks the permissions for a bound path. A writable one also needs delete permission, because
+  /// a command can delete and rename files in any folder that it can write to.
   private Step.Bind permitted(Step.Bind bind) {
     String key = rights.require(Right.READ, bind.bucket(), bind.key());
     if (bind.writable()) {
@@ -156,7 +159,8 @@ final class UserJobs implements Jobs {
         input.only());
   }
 
-  /// The key of an answer that consists of files may lack its last `/`, which a grant has.
+  /// Checks write permission on the output. If the result is a folder of files, its key may lack
+  /// the trailing `/` that a grant has.
   private ObjectKey output(Program program, BucketName bucket, ObjectKey key) {
     boolean folder =
         !rights.may(Right.WRITE, bucket, key.value())
@@ -183,7 +187,7 @@ final class UserJobs implements Jobs {
     return shown(() -> jobs.await(own(id), revision, atMost));
   }
 
-  /// An answer that was published under a name needs the right to read it there.
+  /// A result that was published under a name requires read permission on that name.
   @Override
   public void output(JobId id, OutputStream sink) {
     JobSpec spec = progress(id).job().spec();
@@ -210,7 +214,8 @@ final class UserJobs implements Jobs {
         page.usage());
   }
 
-  /// All jobs that it names are the user's, since answers are reused only for their owner.
+  /// All jobs in the explanation belong to this user, because results are reused only for their
+  /// owner.
   @Override
   public Explanation explain(JobId id, int mostInputs) {
     return explain(id, 0, mostInputs);
@@ -262,7 +267,8 @@ final class UserJobs implements Jobs {
     if (!permitted(computed.program(), computed.options()).equals(computed.program())
         || !from.inputs().stream()
             .allMatch(input -> rights.require(Right.READ, input.ref()).equals(input.ref()))) {
-      // Submitted while the account was an administrator, with files outside of its own part.
+      // The job was submitted while the account was an administrator, and uses files outside its
+      // private prefix.
       throw Refusals.forAdministrators("the files of job " + id);
     }
     return from.job().spec();

@@ -25,12 +25,13 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.Optional;
 
-/// Stores the files of a user under version ids that the user can't choose. Thread-safe.
+/// Stores an ordinary user's files under version ids that the user can't choose. Thread-safe.
 ///
-/// Recorded answers, links and the files that workers keep all rely on an id meaning the same bytes
-/// for ever. A user who chose ids could destroy a version and store other bytes under its id, or
-/// take an id that a job is about to use. So the id in a request only marks the put, and the put is
-/// recognised when it comes again while its version is the current one:
+/// Recorded results, links and workers' cached files all rely on an id always referring to the same
+/// bytes. A user who could choose ids could destroy a version and store different bytes under its
+/// id, or take an id that a job is about to use. The id in a request therefore serves only as a
+/// *mark*, by which a retried put is recognised as long as its version is still current. The real
+/// id is:
 ///
 /// ```
 /// | upper half of a new id of this node | 64 bits of SHA-256(account, mark, that upper half) |
@@ -46,7 +47,7 @@ final class UserPuts {
     this.ids = ids;
   }
 
-  /// @param key takes the place of the request's key
+  /// @param key replaces the request's key
   ObjectInfo put(PutRequest request, ObjectKey key, InputStream body) {
     if (request.s3().imported().isPresent()) {
       Permission.ADMINISTRATOR.check(caller, "import");

@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// One page of a listing of which a user may see only some parts. It asks the catalog once for each
-/// part, and never reads a key outside of them. The folders that lead to a part follow from its
-/// prefix, so they show even while it is empty. Not thread-safe.
+/// Builds one page of a listing in which a user may see only some prefixes, called parts. It
+/// queries the catalog once per part, and never reads a key outside them. The folders that lead to
+/// a part are derived from its prefix, so they appear even if the part is empty. Not thread-safe.
 final class VisibleListing {
   private static final Comparator<String> KEY_ORDER =
       Comparator.comparing(key -> key.getBytes(UTF_8), Arrays::compareUnsigned);
 
-  /// The keys that begin with a prefix.
+  /// The keys that start with a prefix.
   ///
-  /// @param readable whether they are listed; otherwise only the folders that lead to them are
+  /// @param readable whether the keys are listed; if not, only the folders that lead to them are
   record Part(String prefix, boolean readable) {}
 
   private final Function<ListRequest, ListPage> source;
@@ -38,9 +38,9 @@ final class VisibleListing {
     this.last = request.after();
   }
 
-  /// The last page may be empty.
+  /// Returns the requested page. The last page may be empty.
   ///
-  /// @param parts each begins with the prefix of the request
+  /// @param parts the visible parts, each of which starts with the request's prefix
   static ListPage page(
       Function<ListRequest, ListPage> source, ListRequest request, List<Part> parts) {
     return new VisibleListing(source, request).fill(outermost(parts));

@@ -193,7 +193,8 @@ public final class Quotas {
     return ofAccount(user);
   }
 
-  /// Release 0.2 noted no makers. An account got its own bucket, and owns what it made through S3.
+  /// Finds the account's buckets from release 0.2, which didn't record creators: the bucket named
+  /// after the account, and those that it created through S3.
   private List<BucketName> madeEarlier(User user) {
     return user.grants().stream()
         .filter(grant -> grant.prefix().isEmpty())

@@ -18,9 +18,9 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/// The counts and quotas in the catalog, and their maintenance. Thread-safe.
+/// Reads and maintains the usage counts and quotas in the catalog. Thread-safe.
 public final class StoredQuotas {
-  /// An alert that holds ends below this share.
+  /// An active alert is cleared once usage falls below this fraction of the quota.
   private static final double ALERT_UNTIL = 0.85;
 
   private final Catalog catalog;
@@ -37,7 +37,8 @@ public final class StoredQuotas {
     var _ = countWhile(() -> true);
   }
 
-  /// Returns whether all is counted.
+  /// Continues counting while `patient` returns true, and returns whether everything has been
+  /// counted.
   boolean countWhile(BooleanSupplier patient) {
     while (!records.counted()) {
       if (!patient.getAsBoolean()) {
@@ -48,7 +49,7 @@ public final class StoredQuotas {
     return true;
   }
 
-  /// Lets a bucket count for the account that has made it. Does nothing before format 9.
+  /// Charges a bucket to the account that created it. Does nothing before format 9.
   public void noteMaker(BucketName bucket, String account) {
     if (records.cursor().isPresent()) {
       Records.retry(() ->
@@ -61,9 +62,9 @@ public final class StoredQuotas {
     }
   }
 
-  /// The alerts that hold, by key.
+  /// Returns the alerts that are now active, by key.
   ///
-  /// @param told those that hold so far
+  /// @param told the alerts that were active until now
   public Map<String, String> alerts(Map<String, String> told) {
     Map<QuotaScope, StorageUse> uses = uses();
     Map<String, String> alerts = new TreeMap<>();

@@ -18,10 +18,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// The operations that list access and end it. Thread-safe. See decision 102.
+/// The operations that list who has access to files, and revoke that access. Thread-safe. See
+/// decision 102.
 public final class AccessReviews {
-  /// A search for what is public reads all versions. When it takes longer than this, its answer is
-  /// kept for a multiple of its time, so that a page which shows it can't keep the catalog busy.
+  /// A search for public files reads all versions. If it takes longer than this, its result is
+  /// cached for a multiple of the time that it took, so that a page that displays it can't keep the
+  /// catalog busy.
   private static final Duration QUICK_SEARCH_TIME = Duration.ofSeconds(1);
 
   private static final int KEPT_TIMES = 30;

@@ -20,16 +20,16 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 
-/// Ends all credentials after a theft. Thread-safe.
+/// Revokes all credentials, for use after a theft. Thread-safe.
 ///
-/// @param kinds whose records are credentials, or belong to one
+/// @param kinds the kinds of records that are credentials or belong to one
 public record CredentialReset(
     Records records,
     List<Kind<?>> kinds,
     Function<Caller, Admin> admin,
     Runnable replaceHomeToken,
     Audit audit) {
-  /// How long a gateway may still accept a credential, and let it make another.
+  /// How long a gateway may still accept a revoked credential, and let it create another.
   private static final Duration CACHE_LIFETIME = Duration.ofMillis(1500);
 
   private static final int MAX_ROUNDS = 10;
@@ -38,8 +38,9 @@ public record CredentialReset(
     handlers.add(AccessOperations.END_CREDENTIALS, (caller, _) -> run(caller));
   }
 
-  /// The rotation can take long, so credentials end before it. They end after it too, because the
-  /// stolen token can make new ones until then.
+  /// Revokes the credentials both before and after rotating the master key: before, because the
+  /// rotation can take long, and after, because the stolen token can create new credentials until
+  /// then.
   private EndedCredentials run(Caller caller) {
     Map<String, Long> ended = new TreeMap<>();
     replaceHomeToken.run();
@@ -57,7 +58,7 @@ public record CredentialReset(
         "credentials: new ones keep being created: find the account with 'millrace audit --since 5min', disable it, and run this again");
   }
 
-  /// Returns whether there was any.
+  /// Deletes all credentials, and returns whether there were any.
   private boolean deleteAll(Map<String, Long> ended) {
     boolean any = false;
     for (Kind<?> kind : kinds) {

@@ -8,14 +8,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// One way in which someone can reach files, as a review has found it.
+/// One way in which someone can access files, as found by a review.
 ///
-/// @param concerns whether it lets in the account with this name, or is its link
-/// @param end present when the entry has an id
+/// @param concerns tests, given an account name, whether the entry admits that account or is a link
+///   that it created
+/// @param end revokes the access; present if the entry has an id
 public record Finding(AccessEntry entry, Predicate<String> concerns, Optional<Runnable> end) {
   private static final int ID_CHARS = 12;
 
-  /// An id that stays the same while these parts do.
+  /// Derives an id that stays the same as long as these parts do.
   public static Optional<String> id(Object... parts) {
     return Optional.of(
         Sha256.of(List.of(parts).toString().getBytes(UTF_8)).toString().substring(0, ID_CHARS));

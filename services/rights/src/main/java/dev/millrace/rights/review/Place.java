@@ -6,9 +6,9 @@ import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListRequest;
 import java.util.Optional;
 
-/// The files of one bucket that a review is about.
+/// The file or folder in one bucket that an access review examines.
 ///
-/// @param key of a single file, which need not exist
+/// @param key the key of a single file, which need not exist
 /// @param folder a prefix that is empty or ends with `/`
 public record Place(BucketName bucket, Optional<String> key, Optional<String> folder) {
   static Place of(BucketName bucket) {
@@ -41,7 +41,7 @@ public record Place(BucketName bucket, Optional<String> key, Optional<String> fo
     return path.isEmpty() || path.endsWith("/");
   }
 
-  /// What all its keys begin with.
+  /// The prefix that all keys of this place share.
   public String prefix() {
     return key.or(() -> folder).orElseThrow();
   }

@@ -35,7 +35,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// One search for the access to a place, or to all buckets. Not thread-safe.
+/// One search for everyone who has access to a place, or to all buckets. Not thread-safe.
 final class Review {
   private static final Set<Right> ALL = EnumSet.allOf(Right.class);
 
@@ -47,7 +47,7 @@ final class Review {
   private final List<User> users;
   private final Map<String, String> names;
 
-  /// @param millrace with the rights of the reviewer, who is an administrator
+  /// @param millrace acts with the permissions of the reviewer, who is an administrator
   Review(Caller reviewer, Millrace millrace, S3Findings s3, Optional<String> place) {
     this.reviewer = reviewer;
     this.millrace = millrace;

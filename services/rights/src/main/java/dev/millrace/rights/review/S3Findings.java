@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// What the policies and ACLs of S3 add to a review.
+/// Supplies the access that S3 policies and ACLs grant, for an access review.
 public interface S3Findings {
-  /// The access that they give at a place.
+  /// Returns the access that the bucket policy and ACLs grant at a place.
   ///
-  /// @param reviewer in whose name it would be ended
-  /// @param accounts the name of each account, by its id
+  /// @param reviewer the caller on whose behalf the access would be revoked
+  /// @param accounts the account names, keyed by id
   List<Finding> at(Place place, Caller reviewer, Map<String, String> accounts);
 
-  /// A policy of an account or of one of its groups, as far as it concerns a bucket.
+  /// The effect of an account's or group's policy on one bucket.
   ///
-  /// @param allows false for what it denies
+  /// @param allows false if the rule describes what the policy denies
   record AccountRule(
       boolean allows, Set<Right> rights, String where, String detail, String policy) {}
 

@@ -1,4 +1,9 @@
-/// Answers who can reach which files and by what, and ends such access.
+/// Access reviews, which report who can access which files and how, and can revoke that access.
+///
+/// Start with `AccessReviews`, which handles the API operations. For each request, a `Review`
+/// collects a `Finding` for every role, grant, link, policy, ACL, client key and backup that covers
+/// the `Place`. Revoking repeats the search and runs the matching finding's action.
+/// `CredentialReset` revokes all credentials after a theft.
 @NullMarked
 package dev.millrace.rights.review;
 

@@ -34,13 +34,13 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// The [BucketAccess] of each bucket. It is read at most once a second, and at once after a change
-/// at this gateway. Thread-safe.
+/// Stores and caches each bucket's [BucketAccess]: its policy, ACL and related settings. They are
+/// reread at most once a second, and immediately after a change at this gateway. Thread-safe.
 public final class AccessRules implements PolicyRules {
-  /// The record is stored under the name of its bucket. It does not count for a later bucket of
-  /// that name, which has another id.
+  /// The record is keyed by its bucket's name. It doesn't apply to a later bucket with that name,
+  /// which has a different id.
   ///
-  /// @param dialect absent for that of AWS
+  /// @param dialect empty for the AWS dialect
   record Stored(long bucketId, BucketAccess access, Optional<Dialect> dialect) {
 
     Stored with(BucketAccess next) {
@@ -55,13 +55,13 @@ public final class AccessRules implements PolicyRules {
       return dialect == Dialect.MINIO;
     }
 
-    /// The policy as far as it binds callers with an account.
+    /// The part of the policy that applies to signed-in callers.
     Policy forAccounts() {
       return asAtMinio() ? Policy.NONE : policy;
     }
   }
 
-  /// The actions of S3 that a right allows at the other front doors.
+  /// The S3 actions that each permission allows in the other frontends.
   private static final Map<Right, List<S3Action>> ACTIONS =
       Map.of(
           Right.READ,
@@ -88,7 +88,7 @@ public final class AccessRules implements PolicyRules {
     return List.of(KIND);
   }
 
-  /// The rules of a bucket. That it does not exist is never taken from the cache.
+  /// Returns a bucket's rules. A cached "no such bucket" result is always rechecked.
   ///
   /// @throws MillraceException NO_SUCH_BUCKET
   Rules of(BucketName bucket) {
@@ -139,8 +139,8 @@ public final class AccessRules implements PolicyRules {
         .orElse(new Stored(bucketId, BucketAccess.NONE, Optional.empty()));
   }
 
-  /// Commits a change together with its entry in the audit log. Those of one gateway take turns, so
-  /// that they don't use up each other's attempts.
+  /// Commits a change together with its audit log entry. One gateway's changes are serialized, so
+  /// that they don't use up each other's retries.
   void change(BucketName bucket, UnaryOperator<BucketAccess> change, RecordChange auditEntry) {
     store(bucket, it -> it.with(change.apply(it.access)), auditEntry);
   }
@@ -183,8 +183,8 @@ public final class AccessRules implements PolicyRules {
     cache.clear();
   }
 
-  /// A right does not count where a `Deny` may limit it: anywhere in its folder for a policy of the
-  /// account, and anywhere in the bucket for that of the bucket.
+  /// Drops each permission that a `Deny` may restrict. An account policy counts if it may apply
+  /// anywhere in the grant's folder, and a bucket policy if it may apply anywhere in the bucket.
   @Override
   public Caller outsideS3(Caller caller, AttachedPolicies.OfAccount attached) {
     Policy own = Policy.of(attached);
@@ -206,7 +206,8 @@ public final class AccessRules implements PolicyRules {
                 caller.limit().map(it -> it.cut(grant)).orElse(Optional.of(grant)).stream());
   }
 
-  /// A link can be opened in any way, so a `Deny` of plain HTTP always takes the right to share.
+  /// Removes the denied permissions from a grant. A shared link can be opened over any transport,
+  /// so a `Deny` for plain HTTP always removes the permission to share.
   private Grant undenied(Caller caller, Policy own, Grant grant) {
     var bucket = new BucketName(grant.bucket());
     Place place = Place.of(new KeyScope(bucket, grant.prefix()));

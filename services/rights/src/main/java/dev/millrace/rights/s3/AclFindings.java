@@ -28,8 +28,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/// Says whom the ACLs of a bucket and of its versions let in. The versions of one grantee make one
-/// finding, however many they are.
+/// Finds whom the ACLs of a bucket and its versions grant access to. All versions with the same
+/// grantee are combined into one finding.
 record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
   /// The versions whose ACLs name one grantee.
   private record Tally(long count, ObjectKey first, Set<Right> rights) {
@@ -74,7 +74,7 @@ record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
     return found;
   }
 
-  /// @param path absent for the ACL of the bucket
+  /// @param path empty for the bucket's own ACL
   private Finding finding(
       Acl.Grantee to, Set<Right> rights, Optional<String> path, String detail, Runnable end) {
     BucketName bucket = scope.place().bucket();
@@ -96,7 +96,8 @@ record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
     return new Finding(entry, name -> to.group() || name.equals(who), Optional.of(end));
   }
 
-  /// The owner gets nothing from a list, and neither does a removed account.
+  /// Maps an ACL's grantees to their permissions. The owner and removed accounts are omitted,
+  /// because an ACL gives them nothing.
   private Map<Acl.Grantee, Set<Right>> rights(Acl acl, boolean ofBucket) {
     Map<Acl.Grantee, Set<Right>> rights = new LinkedHashMap<>();
     for (Acl.Entry entry : acl.entries()) {

@@ -35,17 +35,17 @@ public record BucketFindings(
     implements S3Findings {
   static final String EVERYONE = "(everyone)";
 
-  /// What the searches of one bucket share.
+  /// The context that the searches in one bucket share.
   ///
-  /// @param accounts the name of each account, by its id
-  /// @param change changes the rules of the bucket, and logs what the text says
+  /// @param accounts the account names, keyed by id
+  /// @param change changes the bucket's rules, and writes the given text to the audit log
   record Scope(
       Place place,
       AccessRules.Rules rules,
       Map<String, String> accounts,
       boolean publicAccessOff,
       BiConsumer<String, UnaryOperator<BucketAccess>> change) {
-    /// Why a grant to everyone does not count at present.
+    /// The reason why a public grant currently has no effect, if there is one.
     Optional<String> suspended(Predicate<PublicAccessBlock> flag) {
       if (publicAccessOff) {
         return Optional.of("public access is off");

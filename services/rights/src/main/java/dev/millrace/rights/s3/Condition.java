@@ -16,10 +16,10 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// One test in the `Condition` of a policy's statement. Operators and keys that are not known are
-/// refused, because a `Deny` with them would deny nothing.
+/// One test in the `Condition` of a policy statement. Unknown operators and keys are rejected,
+/// because a `Deny` that used them would deny nothing.
 ///
-/// @param key in lower case, except for the name of a tag
+/// @param key in lower case, except for a tag's name
 record Condition(
     String key,
     String operator,
@@ -102,8 +102,9 @@ record Condition(
                 && values.stream().noneMatch(value -> value.contains("$"))));
   }
 
-  /// As at AWS, a network is public when it is wider than /8 of IPv4 or /32 of IPv6. The private
-  /// addresses of IPv6, in `fc00::/7`, count like those of IPv4.
+  /// Whether a network is too small to count as public. As at AWS, a network is public if it is
+  /// wider than an IPv4 /8 or an IPv6 /32. Private IPv6 addresses, in `fc00::/7`, use the IPv4
+  /// threshold.
   private static boolean narrow(Proxies.Network network) {
     byte[] address = network.address().getAddress();
     boolean global6 = address.length > Integer.BYTES && (address[0] & 0xfe) != 0xfc;

@@ -17,29 +17,30 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Decides one attempt. A `Deny` of any policy refuses it. Otherwise the caller's rights, an
-/// `Allow` or an ACL must allow it. The limit and the policy of the caller's key must allow it too.
-/// Not thread-safe.
+/// Authorizes one attempted S3 action. A `Deny` in any policy rejects it. Otherwise the caller's
+/// permissions, an `Allow` or an ACL must allow it, and so must the limit and the policy of the
+/// caller's key. Not thread-safe.
 final class Decision {
   private static final String EXISTING_TAG = "s3:existingobjecttag/";
 
-  /// A policy can't lock the owners of its bucket out of these.
+  /// A policy can't deny these actions to the bucket's owners, so that they can't lock themselves
+  /// out.
   private static final Set<S3Action> ON_POLICY =
       EnumSet.of(
           S3Action.GET_BUCKET_POLICY, S3Action.PUT_BUCKET_POLICY, S3Action.DELETE_BUCKET_POLICY);
 
   enum Verdict {
     ALLOWED,
-    /// The listing may show only what the caller's own rights cover.
+    /// The listing may show only the keys that the caller's own permissions cover.
     ALLOWED_IN_PART,
     DENIED
   }
 
-  /// What bounds the decision, beyond the rules of the bucket.
+  /// The constraints on a decision other than the bucket's rules.
   ///
   /// @param keyPolicy [Caller#policy], parsed
-  /// @param accountPolicy those of the account and its groups
-  /// @param publicAccessOff asked only when a policy or an ACL decides
+  /// @param accountPolicy the combined policies of the account and its groups
+  /// @param publicAccessOff called only if the outcome depends on a policy or an ACL
   record Bounds(
       Optional<Policy> keyPolicy, Policy accountPolicy, BooleanSupplier publicAccessOff) {}
 
@@ -50,7 +51,7 @@ final class Decision {
   private final Bounds bounds;
   private final long nowMillis;
 
-  /// @param object asked only when its ACL or its tags decide
+  /// @param object called only if the outcome depends on the object's ACL or tags
   Decision(
       Caller caller,
       Attempt attempt,
@@ -92,7 +93,8 @@ final class Decision {
     return applies(bounds.accountPolicy, it -> !it.allows());
   }
 
-  /// The buckets of Millrace itself hold the results of all users, so no wildcard reaches them.
+  /// An account policy never grants access to system buckets, even through a wildcard, because they
+  /// hold all users' results.
   boolean allowedByAccountPolicy() {
     return !attempt.bucket().system() && applies(bounds.accountPolicy, Policy.Statement::allows);
   }
@@ -105,7 +107,8 @@ final class Decision {
         .orElse(true);
   }
 
-  /// The grants of a limited caller lie within its limit. What policies and ACLs add may not.
+  /// Whether the attempt is within the limit of the caller's key. The caller's grants always are,
+  /// but access from policies and ACLs may not be.
   private boolean withinLimit() {
     return caller
         .limit()

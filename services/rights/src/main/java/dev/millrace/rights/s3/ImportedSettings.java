@@ -37,20 +37,20 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Carries over the settings of a bucket. It changes a setting only while that is unset, or is what
-/// an import has left. Thread-safe.
+/// Copies a source bucket's settings during an import. A setting is changed only if it is unset, or
+/// still has the value from an earlier import. Thread-safe.
 public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Records records) {
-  /// What imports have left in a bucket. The record is stored under the name of that bucket.
+  /// The state that imports have left in a bucket, keyed by the bucket's name.
   ///
-  /// @param sources the names of the buckets that were imported into it; at most two are noted
-  /// @param digests of each setting, when it was last the same on both sides
+  /// @param sources the names of the buckets that were imported into it; at most two are recorded
+  /// @param digests each setting's digest from the last time that it was equal on both sides
   record Carried(long bucketId, List<String> sources, Map<String, String> digests) {}
 
   private static final Kind<Carried> KIND =
       new Kind<>("bucket-import", Carried.class, Kind.Access.NONE);
 
-  /// This key is among the digests once an import has set the dialect, so that a later choice
-  /// stays.
+  /// This key is added to the digests once an import has set the dialect, so that a later manual
+  /// choice is kept.
   private static final String DIALECT = "DIALECT";
 
   private static final SourceSettings UNSET =
@@ -145,7 +145,8 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
         bucket.settings().objectLock());
   }
 
-  /// A policy that was set here keeps binding every caller, and other files keep their ACL headers.
+  /// Whether the import may switch the bucket to MinIO's dialect. It may not if a policy set in
+  /// Millrace would stop applying to every caller, or if other files would lose their ACL headers.
   private boolean mayTakeDialect(
       SettingsImport request, SourceSettings present, Map<String, String> digests) {
     BucketSetting policy = BucketSetting.POLICY;
@@ -198,7 +199,8 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
     return Sha256.of(RecordJson.bytes(value)).toString();
   }
 
-  /// Order means nothing in a policy, and MinIO lists its actions in another one each time.
+  /// Returns a canonical form of a policy. Order is irrelevant in a policy, and MinIO lists the
+  /// actions in a different order each time.
   private static String ordered(JsonNode node) {
     Stream<String> members =
         node.isObject()
@@ -209,7 +211,7 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
         : node.toString();
   }
 
-  /// The result is the reason for which Millrace does not take the setting.
+  /// Applies a setting, and returns the reason if Millrace rejects it.
   private Optional<String> attempt(
       Caller caller, BucketSetting setting, SettingsImport request, SourceSettings wanted) {
     try {

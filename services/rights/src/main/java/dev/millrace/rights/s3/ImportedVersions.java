@@ -29,9 +29,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Answers the [ImportOperations] that compare and repair the versions of a key. Thread-safe.
+/// Handles the [ImportOperations] that compare and repair the versions of a key. Thread-safe.
 ///
-/// @param files those of an administrator
+/// @param files returns an administrator's file access
 public record ImportedVersions(Catalog catalog, Function<Caller, Files> files, Audit audit) {
   /// Most keys have few versions, and the rest of a listed page belongs to other keys.
   private static final int FIRST_PAGE_ENTRIES = 16;

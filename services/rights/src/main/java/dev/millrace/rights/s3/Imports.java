@@ -16,21 +16,21 @@ import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.records.Handlers;
 import java.util.function.Function;
 
-/// Answers the two [ImportOperations] that the command of release 0.2 calls.
+/// Handles the two [ImportOperations] that the command line of release 0.2 calls.
 public final class Imports {
   private Imports() {}
 
-  /// Adds the handlers.
+  /// Registers the handlers.
   ///
-  /// @param objects those of an administrator
+  /// @param objects returns an administrator's object store
   public static void addTo(Handlers handlers, Function<Caller, ObjectStore> objects) {
     handlers.add(
         ImportOperations.PREPARE, (caller, wanted) -> prepare(objects.apply(caller), wanted));
     handlers.add(ImportOperations.MARK, (caller, marker) -> mark(objects.apply(caller), marker));
   }
 
-  /// Always sends a command, which a cluster refuses until all its nodes can store what an import
-  /// brings.
+  /// Creates the target bucket unless it exists. It always sends a command, which a cluster rejects
+  /// until all its nodes can store imported data.
   static TargetBucket prepare(ObjectStore objects, TargetBucket wanted) {
 
     var settings = wanted.versioned() ? BucketSettings.VERSIONED : BucketSettings.UNVERSIONED;

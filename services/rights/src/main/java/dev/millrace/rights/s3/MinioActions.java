@@ -3,13 +3,13 @@ package dev.millrace.rights.s3;
 import dev.millrace.client.s3.S3Action;
 import java.util.stream.Stream;
 
-/// Which action of a MinIO policy decides each request. MinIO checks fewer actions than AWS has:
-/// `GetObject`, for example, also reads old versions. Pure.
+/// Maps each S3 action to the action that a MinIO policy checks for it. MinIO checks fewer actions
+/// than AWS has: `GetObject`, for example, also covers old versions. Pure.
 final class MinioActions {
   private MinioActions() {}
 
-  /// The actions by which a statement allows or denies it. MinIO has no ACLs, so they need the
-  /// right to the bucket's policy.
+  /// Returns the actions through which a statement allows or denies `action`. MinIO has no ACLs, so
+  /// ACL actions require access to the bucket policy.
   static Stream<S3Action> checked(S3Action action, boolean allows) {
     return switch (action) {
       case GET_OBJECT_VERSION -> Stream.of(S3Action.GET_OBJECT);
@@ -42,7 +42,7 @@ final class MinioActions {
         .map(it -> it == S3Action.GET_OBJECT && byVersion ? S3Action.GET_OBJECT_VERSION : it);
   }
 
-  /// Whether MinIO decides it by the name of the object, and not only by that of the bucket.
+  /// Whether MinIO authorizes the action by the object's name, rather than only by the bucket's.
   static boolean byObject(S3Action action) {
     return checked(action, true).allMatch(it -> it.need().onObject());
   }

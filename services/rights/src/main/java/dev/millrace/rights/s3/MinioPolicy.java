@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Translates a policy of MinIO into the language of [Policy#ofAccount]. Where that can't say the
-/// same, an `Allow` is left out and a `Deny` becomes wider. Not thread-safe. See decision 109.
+/// Translates a MinIO policy into the language of [Policy#ofAccount]. Where an exact translation is
+/// impossible, an `Allow` is dropped and a `Deny` is widened. Not thread-safe. See decision 109.
 final class MinioPolicy {
   private static final Set<String> FIELDS =
       Set.of("Sid", "Effect", "Action", "NotAction", "Resource", "Condition");
@@ -100,7 +100,8 @@ final class MinioPolicy {
     return isServed(pattern) || PolicyCheck.isOnlyAtAws(pattern) || ONLY_AT_MINIO.contains(pattern);
   }
 
-  /// A translated policy can be translated again.
+  /// Whether a pattern matches an action that Millrace supports. That includes Millrace's own
+  /// action name, so that a translated policy can be translated again.
   private static boolean isServed(String pattern) {
     return pattern.equals(Policy.TAG_NEW_OBJECT)
         || Stream.of(S3Action.values()).anyMatch(it -> matches(pattern, it));
@@ -172,7 +173,8 @@ final class MinioPolicy {
         || Wildcards.match(pattern, action.policyName().replace("CORS", "Cors"));
   }
 
-  /// The patterns without their prefix. What is not understood stands for everything.
+  /// Returns a statement's resource patterns without their ARN prefix. Anything that isn't
+  /// understood becomes `*`.
   private static List<String> resources(JsonNode source, List<String> unsupported) {
     List<String> patterns = new ArrayList<>();
     for (var field : source.properties()) {

@@ -30,15 +30,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Millrace for the handler of one S3 request. It passes on a call only when the guard has allowed
-/// an attempt that covers it, and refuses all others with ACCESS_DENIED. Thread-safe.
+/// The restricted view of Millrace that the handler of one S3 request gets. It forwards a call only
+/// if the guard has authorized an attempt that covers it, and rejects all others with
+/// ACCESS_DENIED. Thread-safe.
 ///
-/// A request may need several attempts: a copy reads one object and writes another. Each further
-/// attempt gives a new permit that includes the earlier one.
+/// A request may need several attempts: a copy, for example, reads one object and writes another.
+/// Each further attempt yields a new permit that includes the earlier one.
 final class Permit implements Millrace {
   private static final Logger LOG = LoggerFactory.getLogger(Permit.class);
 
-  /// A look-up of `asked`, such as the current version of a key, has found the version `exact`.
+  /// Records that looking up `asked`, such as a key's current version, found the version `exact`.
   private record Resolved(ObjectRef asked, ObjectRef exact) {}
 
   private final Attempt attempt;
@@ -70,7 +71,7 @@ final class Permit implements Millrace {
     destroyCheck.run();
   }
 
-  /// Requires one of these actions in a bucket, and returns what executes it.
+  /// Requires one of these actions on a bucket, and returns the backend to call.
   Millrace onBucket(BucketName bucket, S3Action... anyOf) {
     return require(bucket, anyOf, _ -> true);
   }
@@ -86,7 +87,7 @@ final class Permit implements Millrace {
     return require(ref.bucket(), withVersions(anyOf), it -> names(it, ref));
   }
 
-  /// Does the same as [#onVersion], but also takes the exact version that a look-up has found.
+  /// Like [#onVersion], but also accepts the exact version that a lookup has found.
   Millrace onFound(ObjectRef ref, S3Action... anyOf) {
     return require(
         ref.bucket(),
@@ -97,7 +98,7 @@ final class Permit implements Millrace {
                     .anyMatch(found -> found.exact.equals(ref) && names(it, found.asked)));
   }
 
-  /// Requires a listing that may show a version, or the reading of it.
+  /// Requires either a listing that may include this version, or permission to read it.
   Millrace onListedOrRead(ObjectRef ref) {
     boolean listing =
         attempt.action() == S3Action.LIST_BUCKET
@@ -115,7 +116,7 @@ final class Permit implements Millrace {
     resolved.add(new Resolved(asked, exact));
   }
 
-  /// Notes the version that a multipart upload of the request becomes.
+  /// Records the version that the request's multipart upload will become.
   void askedForUpload(ObjectRef version) {
     uploads.add(version);
   }
@@ -149,7 +150,8 @@ final class Permit implements Millrace {
     throw refusal(anyOf[0].policyName() + " in " + bucket);
   }
 
-  /// A refusal here is a bug of the handler, so the log says what it tried.
+  /// Logs a call that exceeds the permit, which is a bug in the handler, and returns the error to
+  /// throw.
   MillraceException refusal(String call) {
     LOG.warn(
         "event=s3-permit-exceeded permitted={} bucket={} call=\"{}\"",
@@ -172,7 +174,7 @@ final class Permit implements Millrace {
         return onBucket(bucket, GET_LIFECYCLE_CONFIGURATION).bucketRules().lifecycle(bucket);
       }
 
-      // The answer to a put or a get says when the object expires.
+      // The response to a put or a get says when the object expires.
       @Override
       public List<LifecycleRule> recentLifecycle(BucketName bucket) {
         return onBucket(bucket, GET_OBJECT, PUT_OBJECT).bucketRules().recentLifecycle(bucket);

@@ -53,7 +53,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// The [ObjectStore] of a [Permit]. Each call names the actions that cover it. Thread-safe.
+/// The [ObjectStore] of a [Permit]. Each method lists the actions that authorize it. Thread-safe.
 record PermittedObjects(Permit permit) implements ObjectStore {
   private static ObjectStore objects(Millrace backend) {
     return backend.files().objects();
@@ -64,7 +64,8 @@ record PermittedObjects(Permit permit) implements ObjectStore {
     return objects(permit.onBucket(name, CREATE_BUCKET)).createBucket(name, settings);
   }
 
-  /// An action on a lock first asks whether the bucket has object lock.
+  /// Object lock actions also authorize this call, because they first check whether the bucket has
+  /// object lock.
   @Override
   public Bucket bucket(BucketName name) {
     Millrace backend =
@@ -122,7 +123,8 @@ record PermittedObjects(Permit permit) implements ObjectStore {
     return writing(object).copy(source, object, condition);
   }
 
-  /// The tags, the lock and the grants of a new version are actions of their own.
+  /// Requires permission to write an object. Setting a new version's tags, lock or grants requires
+  /// separate actions.
   private ObjectStore writing(NewObject object) {
     BucketName bucket = object.bucket();
     String key = object.key().value();
@@ -156,7 +158,7 @@ record PermittedObjects(Permit permit) implements ObjectStore {
 
   @Override
   public Found find(ObjectRef ref) {
-    // A completion that is repeated looks for the version that the first one has made.
+    // A retried completion looks up the version that the first one created.
     Millrace backend =
         permit.madeByUpload(ref)
             ? permit.onKey(ref.bucket(), ref.key().value(), PUT_OBJECT)

@@ -27,14 +27,14 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The policy of a bucket, an account or an access key in the language of AWS, parsed. Pure.
+/// A parsed AWS-style policy of a bucket, an account or an access key. Pure.
 record Policy(List<Statement> statements) {
   static final Policy NONE = new Policy(List.of());
 
   /// Stands for a principal that is not an account here.
   static final String NO_ONE = "-";
 
-  /// Names only the tags that come with a put, which MinIO allows to every writer.
+  /// An action that covers only the tags sent with a put, which MinIO allows every writer to set.
   static final String TAG_NEW_OBJECT = "s3:tagnewobject";
 
   private static final int KEY_POLICY_CHARS = 20 << 10;
@@ -61,9 +61,9 @@ record Policy(List<Statement> statements) {
     }
   }
 
-  /// @param principals ids of accounts, or `*`
+  /// @param principals account ids, or `*`
   /// @param actions patterns in lower case
-  /// @param resources patterns of `BUCKET` or `BUCKET/KEY`
+  /// @param resources patterns for `BUCKET` or `BUCKET/KEY`
   record Statement(
       boolean allows,
       Choice principals,
@@ -81,7 +81,8 @@ record Policy(List<Statement> statements) {
               || (action == S3Action.TAG_NEW_OBJECT && pattern.equals(TAG_NEW_OBJECT)));
     }
 
-    /// The actions that it may decide at a place, with each condition taken as met.
+    /// The actions that this statement may apply to at a place, assuming that all its conditions
+    /// hold.
     Stream<S3Action> actionsAt(Place place) {
       boolean onBucket = resources.has(pattern -> Wildcards.match(pattern, place.bucket().value()));
       boolean onObjects = reachesObjects(resources, place);
@@ -125,8 +126,8 @@ record Policy(List<Statement> statements) {
     }
   }
 
-  /// The `Deny` statements that may apply to a caller outside S3. Of the conditions, only that of
-  /// HTTPS is known there.
+  /// The `Deny` statements that may apply to a caller outside S3. The HTTPS condition is the only
+  /// one that can be evaluated there.
   Stream<Statement> denials(Caller caller) {
     return statements.stream()
         .filter(it -> !it.allows && it.isAbout(caller))
@@ -160,9 +161,9 @@ record Policy(List<Statement> statements) {
         .anyMatch(end -> Wildcards.match(pattern.substring(0, end), prefix));
   }
 
-  /// Reads a policy.
+  /// Parses a bucket policy.
   ///
-  /// @param accounts the id of the account with a name
+  /// @param accounts resolves an account name to its id
   /// @throws MillraceException INVALID_ARGUMENT
   static Policy parse(BucketName bucket, String json, Function<String, Optional<String>> accounts) {
     return parse(
@@ -268,7 +269,8 @@ record Policy(List<Statement> statements) {
     return new Choice(texts(value, field).stream().map(parse).toList(), negated);
   }
 
-  /// The root of an unknown AWS account is no one. An unknown user is more likely a mistake.
+  /// Resolves a principal to an account id. The root of an unknown AWS account matches nobody,
+  /// whereas an unknown user is rejected as a likely mistake.
   private static String principal(String text, Function<String, Optional<String>> accounts) {
     Matcher name = PRINCIPAL.matcher(text);
     if (!name.matches()) {

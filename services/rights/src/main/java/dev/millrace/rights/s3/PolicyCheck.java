@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds the `Deny` that can never match, and so protects less than it seems to. Pure.
+/// Detects `Deny` statements that can never match, and so protect less than they appear to. Pure.
 final class PolicyCheck {
-  /// Actions that AWS has and Millrace lacks. Denying them misleads no one.
+  /// Actions that AWS has and Millrace doesn't. Denying them misleads nobody.
   private static final List<String> ONLY_AT_AWS =
       List.of(
           """
@@ -32,7 +32,7 @@ final class PolicyCheck {
           """
               .split(" ", -1));
 
-  /// Whether each action, in lower case, is one on objects.
+  /// Maps each action, in lower case, to whether it applies to objects rather than buckets.
   private static final Map<String, Boolean> ON_OBJECT = actions();
 
   private PolicyCheck() {}
@@ -56,9 +56,9 @@ final class PolicyCheck {
         .anyMatch(it -> Wildcards.match(pattern, "s3:" + it));
   }
 
-  /// Fails with INVALID_ARGUMENT for a policy with such a statement.
+  /// Fails with INVALID_ARGUMENT if the policy has a `Deny` that can never match.
   ///
-  /// @param bucket absent for the policy of a key
+  /// @param bucket empty for an access key's policy
   static void require(Policy policy, Optional<BucketName> bucket) {
     for (int i = 0; i < policy.statements().size(); i++) {
       Policy.Statement statement = policy.statements().get(i);

@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Says whom a bucket policy lets in. It takes every condition as met, so it names too much rather
-/// than too little.
+/// Finds whom a bucket policy grants access to. It assumes that every condition holds, so it errs
+/// on the side of reporting too much.
 final class PolicyFindings {
   private PolicyFindings() {}
 
@@ -148,7 +148,7 @@ final class PolicyFindings {
     };
   }
 
-  /// The policy without a principal in the statements that allow what is described. Absent when no
+  /// Removes a principal from the `Allow` statements that match `described`. Returns empty if no
   /// statement remains.
   private static Optional<BucketAccess.Policy> without(
       BucketName bucket, BucketAccess.Policy policy, String described, String principal) {
@@ -178,9 +178,9 @@ final class PolicyFindings {
             rest.statements().stream().anyMatch(Policy.Statement::isPublic)));
   }
 
-  /// Returns whether the statement still has a principal.
+  /// Removes a principal from a statement, and returns whether any principal remains.
   ///
-  /// @param ids of its principals, in their order
+  /// @param ids the ids of the statement's principals, in order
   private static boolean removePrincipal(ObjectNode statement, List<String> ids, String id) {
     JsonNode field = statement.path("Principal");
     List<JsonNode> written =

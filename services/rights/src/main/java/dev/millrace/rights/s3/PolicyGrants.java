@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The rights that the policies of an account amount to at the front doors that can't evaluate a
-/// policy. Only a whole bucket or folder without conditions counts. Pure.
+/// Converts an account's policies to grants, for the frontends that can't evaluate policies. Only
+/// unconditional access to a whole bucket or folder is converted. Pure.
 record PolicyGrants(Policy policy) {
   private static final Map<Right, S3Action> ACTIONS =
       Map.of(
@@ -52,7 +52,7 @@ record PolicyGrants(Policy policy) {
         : Optional.empty();
   }
 
-  /// The right to read includes listing.
+  /// Whether the policy allows listing a folder, which the read permission includes.
   private boolean lists(BucketName bucket, String folder) {
     return policy.statements().stream()
         .filter(it -> it.allows() && it.has(S3Action.LIST_BUCKET))

@@ -35,18 +35,18 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Lets a bucket's policy follow a move where it spells out the old name, and names the policies
-/// and ACLs that will treat the files differently.
+/// Updates a bucket policy that spells out the old name of moved files, and reports the policies
+/// and ACLs that will treat those files differently afterwards.
 ///
-/// A pattern follows on the terms of a grant, and only within its bucket. One that restricts covers
-/// both names until the last file has moved. Thread-safe.
+/// A pattern moves under the same conditions as a grant, and only within its bucket. A restricting
+/// pattern covers both names until the last file has moved. Thread-safe.
 public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts, Audit audit)
     implements MoveParticipant {
 
-  /// A list of patterns in the JSON of a statement: its resources, or the prefixes of a condition.
+  /// A list of patterns in a statement's JSON: its resources, or the prefixes in a condition.
   ///
-  /// @param head what a value has before its key
-  /// @param restricts whether a further value takes access away
+  /// @param head the text that precedes the key in each value
+  /// @param restricts whether adding a value reduces access
   private record Patterns(
       Policy.Statement statement, ObjectNode parent, String field, String head, boolean restricts) {
     List<String> values() {
@@ -54,9 +54,9 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
     }
   }
 
-  /// A pattern that begins with the name of a source.
+  /// A pattern that starts with the name of a move's source.
   ///
-  /// @param from the file, or the folder in which its wildcards begin
+  /// @param from the file, or the folder in which the pattern's wildcards start
   /// @param moved the pattern for the new name
   private record Exact(KeyScope from, KeyScope to, String moved) {}
 
@@ -134,7 +134,8 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
             .collect(Collectors.joining(", "));
   }
 
-  /// The policy of a bucket ends at its border, whatever its patterns match.
+  /// Whether a bucket policy's pattern treats a file differently after a move. The policy never
+  /// applies outside its bucket, whatever its patterns match.
   private static boolean differsIn(BucketName bucket, String pattern, Renamed rename) {
     if (rename.from().bucket().equals(rename.to().bucket())) {
       return rename.from().bucket().equals(bucket) && differs(pattern, rename);
@@ -143,7 +144,8 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
         .anyMatch(it -> it.bucket().equals(bucket) && reaches(pattern, it));
   }
 
-  /// Whether a pattern may match a file under only one of its two names. In doubt it may.
+  /// Whether a pattern may match a file under only one of its two names. If in doubt, the result is
+  /// true.
   private static boolean differs(String pattern, Renamed rename) {
     String common =
         KeyPaths.commonParent(Stream.of(rename.from().toString(), rename.to().toString()));
@@ -238,7 +240,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
   }
 
   private interface Rewrite {
-    /// The values that take the place of one.
+    /// Returns the values that replace `value`.
     List<String> of(Patterns patterns, String value, Exact exact);
   }
 
@@ -255,7 +257,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
     }
   }
 
-  /// A policy in which nothing changes keeps its text.
+  /// Applies a rewrite to a policy. If nothing changes, the policy keeps its original text.
   private static BucketAccess.Policy rewritten(
       Move move, BucketName bucket, BucketAccess.Policy policy, Rewrite rewrite) {
     ObjectNode root = read(policy);

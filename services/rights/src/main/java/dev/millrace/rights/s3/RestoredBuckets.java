@@ -24,8 +24,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Takes from the buckets of a restored catalog what lets someone in, because it may have been
-/// revoked since. What keeps someone out stays: `Deny` statements, and blocks of public access.
+/// Removes the access that bucket policies and ACLs grant in a restored catalog, because it may
+/// have been revoked since the snapshot. Restrictions are kept: `Deny` statements and public access
+/// blocks.
 public final class RestoredBuckets {
 
   /// The kind of the records that this class changes.
@@ -33,7 +34,8 @@ public final class RestoredBuckets {
 
   private RestoredBuckets() {}
 
-  /// Returns the names of the buckets that it has changed.
+  /// Suspends the access that buckets grant, and returns the names of the buckets that were
+  /// changed.
   public static List<String> suspend(Catalog restored) {
     Set<BucketName> withPublicFiles = withPublicFiles(restored);
     List<String> changed = new ArrayList<>();
@@ -58,7 +60,7 @@ public final class RestoredBuckets {
         changed.add(name);
       }
     }
-    // These are of buckets that were removed.
+    // The remaining records belong to deleted buckets.
     left.keySet().forEach(name -> records.change(AccessRules.KIND.delete(name)));
     return changed;
   }

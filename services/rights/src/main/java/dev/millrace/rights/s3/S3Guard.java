@@ -48,14 +48,15 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides what callers may do through S3. A request that the caller's rights or the policy allow
-/// needs no query. Thread-safe. See decision 63.
+/// Authorizes S3 requests. A request that the caller's permissions or a policy allows needs no
+/// catalog query. Thread-safe. See decision 63.
 public final class S3Guard implements S3Access {
-  /// Half of the grants that an account can have, so that administrators can still give some.
+  /// Users with this many grants can't create more buckets. It is half of an account's limit, so
+  /// that administrators can still add grants.
   private static final int MAX_GRANTS_BEFORE_NEW_BUCKET = 100;
 
-  /// Handlers try these to learn what an answer may show, so their refusal is not the caller's
-  /// doing.
+  /// Handlers try these actions to learn what a response may include, so a denial isn't audited as
+  /// the caller's doing.
   private static final Set<S3Action> PROBES =
       EnumSet.of(S3Action.GET_OBJECT_RETENTION, S3Action.GET_OBJECT_LEGAL_HOLD);
 
@@ -92,12 +93,12 @@ public final class S3Guard implements S3Access {
     this.keyPolicies = new ExpiringCache<>(clock);
   }
 
-  /// Sets the dialect of the buckets that this gateway makes.
+  /// Sets the policy dialect of the buckets that this gateway creates.
   public void speak(Dialect ofGateway) {
     dialect = ofGateway;
   }
 
-  /// Sets a step that may make buckets. It runs before buckets are listed, removed or reported
+  /// Sets a step that may create buckets. It runs before buckets are listed, removed or reported
   /// missing.
   public void findBucketsWith(Runnable step) {
     findBuckets = step;
@@ -214,7 +215,8 @@ public final class S3Guard implements S3Access {
     return new Permit(attempt, backend(caller, attempt), rules, destroyCheck, earlier);
   }
 
-  /// Decides an attempt. The result never leaves its [Permit].
+  /// Authorizes an attempt, and returns the backend that executes it. That backend must never
+  /// escape its [Permit].
   private Millrace backend(Caller caller, Attempt attempt) {
     try {
       Millrace backend =
@@ -246,7 +248,7 @@ public final class S3Guard implements S3Access {
   private Millrace forNewBucket(Caller caller, Attempt attempt) {
     requireAccount(caller);
     Decision decision = decision(caller, attempt, NO_RULES);
-    // Tools such as rclone make their bucket before each upload, and must hear that it exists.
+    // Tools such as rclone create their bucket before each upload, and must be told that it exists.
     if (decision.hasAnyRight() && rules.exists(attempt.bucket())) {
       return unchecked(caller);
     }
@@ -269,7 +271,8 @@ public final class S3Guard implements S3Access {
     return unchecked(caller);
   }
 
-  /// Any account may make a bucket, except that an imported one needs a policy for it.
+  /// Any account may create a bucket, except that an account imported from MinIO needs a policy
+  /// that allows it.
   private boolean mayInNewBucket(Caller caller, Attempt attempt) {
     Decision decision = decision(caller, attempt, NO_RULES);
     return decision.allowedByKeyPolicy()
@@ -332,8 +335,8 @@ public final class S3Guard implements S3Access {
     };
   }
 
-  /// Whether the right to read the object is enough. That holds for the tags of the source of a
-  /// copy under MinIO's policies, and for the version `null` while it is the current one.
+  /// Whether permission to read the object is sufficient. It is for the tags of a copy's source
+  /// under MinIO's policies, and for the `null` version while that is the current one.
   private boolean isPlainRead(Caller caller, Attempt attempt) {
     return switch (attempt.action()) {
       case GET_OBJECT_TAGGING, GET_OBJECT_VERSION_TAGGING ->
@@ -379,7 +382,8 @@ public final class S3Guard implements S3Access {
         () -> access.as(Caller.HOME).files().stat(ref));
   }
 
-  /// Only a caller that may list a key learns that it is missing.
+  /// Returns the error for a denied attempt. Only a caller who may list a key is told that it
+  /// doesn't exist.
   private MillraceException refusal(Caller caller, Attempt attempt) {
     if (attempt.action() == S3Action.GET_OBJECT) {
       var listing =
@@ -398,8 +402,8 @@ public final class S3Guard implements S3Access {
     return denied();
   }
 
-  /// A policy or an ACL can allow what no right of the caller covers. The audit log still names the
-  /// caller.
+  /// Returns a backend without permission checks, because a policy or an ACL can allow what the
+  /// caller's own permissions don't. The audit log still names the caller.
   private Millrace unchecked(Caller caller) {
     String id = caller.signedIn() ? caller.id() : "anonymous";
     return access.as(

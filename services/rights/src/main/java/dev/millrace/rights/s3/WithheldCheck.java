@@ -13,10 +13,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Refuses through S3 what an administrator has withheld, whatever rights and policies allow. Each
-/// refusal is ACCESS_DENIED. Thread-safe.
+/// Rejects the S3 requests that need a capability which an administrator has disabled, whatever
+/// permissions and policies allow. All rejections are ACCESS_DENIED. Thread-safe.
 record WithheldCheck(Withheld withheld) {
-  /// An account that may not destroy versions can't give these to others, who may be itself.
+  /// An account that may not destroy versions can't grant these actions in a policy, because it
+  /// could grant them to itself.
   private static final List<S3Action> DESTROYING =
       List.of(
           S3Action.DELETE_OBJECT_VERSION,
@@ -53,7 +54,8 @@ record WithheldCheck(Withheld withheld) {
     }
   }
 
-  /// Any change to an open policy may open more, and so may a lifted block.
+  /// Checks a change to a bucket's access rules. Any change to a public policy may expose more, and
+  /// so may lifting a public access block.
   ///
   /// @param asAtMinio whether `DeleteObject` in the policy also removes versions
   void ofChange(

@@ -1,4 +1,12 @@
-/// The guard of the S3 endpoint, and who may use a bucket beyond the rights of users.
+/// Authorization for the S3 endpoint: bucket policies, account policies and ACLs, in addition to
+/// users' own permissions.
+///
+/// Start with `S3Guard`. For each action that a request attempts, it loads the bucket's
+/// `AccessRules`, and a `Decision` evaluates them together with the caller's grants and policies.
+/// `WithheldCheck` then rejects disabled capabilities. The handler receives a `Permit`, which
+/// forwards only the calls that the authorized actions cover. The unchecked backend must never
+/// escape that permit, and a translation of a MinIO policy (`MinioPolicy`) must never allow more
+/// than the original.
 @NullMarked
 package dev.millrace.rights.s3;
 

@@ -3,10 +3,10 @@ package dev.millrace.service.alerts;
 import java.net.URI;
 import java.util.Optional;
 
-/// The values of the `[alerts]` settings. The text form leaves out the webhook's URL, which is a
+/// The values of the `[alerts]` settings. `toString` omits the webhook's full URL, which is a
 /// secret.
 ///
-/// @param format of the webhook's requests
+/// @param format the format of webhook requests
 public record AlertDestinations(Optional<URI> webhook, String format, Optional<String> email) {
   public static final AlertDestinations NONE =
       new AlertDestinations(Optional.empty(), "slack", Optional.empty());

@@ -47,7 +47,7 @@ public record StoredAlertSettings(Records records, MasterKeys keys) {
     return List.of(KIND);
   }
 
-  /// Returns the destinations for a master that has these settings of its own.
+  /// Returns the destinations that a master should use, given its own `[alerts]` settings.
   public AlertDestinations effective(AlertDestinations own) {
     return effective(load().value(), own);
   }
@@ -101,7 +101,7 @@ public record StoredAlertSettings(Records records, MasterKeys keys) {
         stored.saved().isPresent());
   }
 
-  /// Saves the current destinations with a change.
+  /// Applies a change to the current destinations and saves the result.
   ///
   /// @param validator throws if the format or the email address is invalid
   public void change(
@@ -137,7 +137,7 @@ public record StoredAlertSettings(Records records, MasterKeys keys) {
     });
   }
 
-  /// The error doesn't repeat the text, which may be a mistyped secret.
+  /// Parses a webhook URL. The error message omits the text, which may be a mistyped secret.
   private static Optional<URI> parseWebhook(String text) {
     Optional<URI> url = WebhookClient.parse(text);
     if (!text.isEmpty() && (url.isEmpty() || text.length() > MAX_URL_CHARACTERS)) {

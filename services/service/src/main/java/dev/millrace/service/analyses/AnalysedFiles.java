@@ -25,27 +25,28 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/// The files that the job of an analysis has read, under their present names. The job's record has
-/// all of them, and stays as long as the report or a copy of it. Thread-safe.
+/// Finds the input files of an analysis job under their current names. The job record lists all
+/// inputs, and is kept as long as the report or a copy of it exists. Thread-safe.
 public record AnalysedFiles(Catalog catalog) {
   private static final DateTimeFormatter STAMP =
       DateTimeFormatter.ofPattern("'.'uuuu-MM-dd'T'HHmmss.SSS'Z-'", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
 
-  /// @param content absent if the version was gone before format 9
+  /// @param content the content tag, or empty if the version was deleted before format 9
   record AnalysedFile(ObjectRef version, Optional<ContentTag> content) {}
 
-  /// What a rule adds to the name of a result that is for one version: the time of its id, and four
-  /// digits that order the ids of one millisecond.
+  /// Returns the suffix that a rule adds to the name of a per-version result: the timestamp in the
+  /// version id, plus four digits that order ids from the same millisecond.
   public static String stamp(VersionId version) {
     return STAMP.format(Instant.ofEpochMilli(IdSource.millis(version.value())))
         + version.toString().substring(12, 16);
   }
 
-  /// Returns the files of a job, the main one first. A forgotten job has none.
+  /// Returns a job's input files, with the main file first. The list is empty if the job record no
+  /// longer exists.
   ///
-  /// @param recorded the first names according to the record of the analysis, which also follows
-  ///   renames by copying
+  /// @param recorded the names of the first inputs according to the analysis record, which also
+  ///   tracks renames done by copying
   List<AnalysedFile> of(JobId id, List<Input> recorded) {
     var versions = new Versions(catalog);
     Optional<Job> job =
@@ -75,7 +76,8 @@ public record AnalysedFiles(Catalog catalog) {
     return files;
   }
 
-  /// A file whose move was not recorded is taken to have gone with the folder of the main file.
+  /// Guesses the new name of a file whose move wasn't recorded, assuming that it moved with the
+  /// main file's folder.
   private static ObjectRef following(ObjectRef file, ObjectRef mainBefore, ObjectRef mainAfter) {
     KeyScope name =
         KeyScope.of(file.bucket(), file.key()).moved(folderOf(mainBefore), folderOf(mainAfter));
@@ -86,8 +88,8 @@ public record AnalysedFiles(Catalog catalog) {
     return new KeyScope(file.bucket(), KeyPaths.parent(file.key().value()));
   }
 
-  /// Whether the name of one of these files has other content than was analysed. The result for a
-  /// particular version is never outdated, and neither is that of a deleted recording.
+  /// Returns whether any of these files now has different content from what was analysed. A
+  /// per-version result is never outdated, and neither is the result of a deleted recording.
   boolean anyReplaced(List<AnalysedFile> files, KeyScope result) {
     var versions = new Versions(catalog);
     return files.stream()

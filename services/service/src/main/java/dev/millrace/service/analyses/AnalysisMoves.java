@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Lets analyses follow their files. Thread-safe.
+/// Keeps analyses attached to their files when the files are moved. Thread-safe.
 public final class AnalysisMoves implements MoveParticipant {
   private final FileAnalyses analyses;
   private final Guard rights;
@@ -40,7 +40,7 @@ public final class AnalysisMoves implements MoveParticipant {
   private final Catalog catalog;
   private final Supplier<Jobs> jobs;
 
-  /// @param jobs without a check of rights
+  /// @param jobs the job interface, without permission checks
   public AnalysisMoves(Catalog catalog, Guard rights, Supplier<Jobs> jobs) {
     this.versions = new Versions(catalog);
     this.catalog = catalog;
@@ -84,7 +84,7 @@ public final class AnalysisMoves implements MoveParticipant {
     return move.sources().stream().flatMap(it -> analyses.within(it).stream()).distinct();
   }
 
-  /// Why a result may keep its name although its file moves.
+  /// Returns a warning if an analysis result may stay behind when its file is moved.
   private Optional<String> obstacle(Move move, FileAnalysis analysis) {
     KeyScope result = analysis.result();
     if (move.target(analysis.mainFile()).filter(to -> !isSkipped(move, to)).isEmpty()
@@ -115,7 +115,7 @@ public final class AnalysisMoves implements MoveParticipant {
     return versions.current(scope).findAny().isPresent();
   }
 
-  /// The job that has made the report in a folder.
+  /// Returns the job that produced the report in a folder.
   private Optional<JobId> producer(KeyScope folder) {
     return producer(ObjectRef.current(folder.bucket(), new ObjectKey(folder.path() + Report.FILE)));
   }
@@ -124,8 +124,8 @@ public final class AnalysisMoves implements MoveParticipant {
     return versions.find(file).flatMap(it -> it.stored().producer());
   }
 
-  /// Deletes the files of a replaced analysis that no moved file replaces. They would pass for a
-  /// part of the moved analysis.
+  /// Deletes the files of a replaced analysis that no moved file will overwrite. Otherwise they
+  /// would look like part of the moved analysis.
   private void deleteSurplus(Caller caller, KeyScope from, KeyScope to) {
     Optional<JobId> replaced = producer(to);
     if (replaced.isEmpty() || producer(from).filter(it -> !it.equals(replaced.get())).isEmpty()) {
@@ -142,13 +142,13 @@ public final class AnalysisMoves implements MoveParticipant {
         });
   }
 
-  /// A rule moves a result only after its job has ended.
+  /// Predicts no effects, because a rule moves a result only after its job has finished.
   @Override
   public List<Effect> foresee(Move consequence) {
     return List.of();
   }
 
-  /// The running analyses that would store their results under the old name.
+  /// Returns the running analyses that would store their results under the old name.
   private Stream<Job> running(Move move) {
     List<KeyScope> sources =
         move.sources().stream()
@@ -177,7 +177,8 @@ public final class AnalysisMoves implements MoveParticipant {
     }
   }
 
-  /// The console keeps the result of an analysis beside its file, and under its name.
+  /// Returns the result folders that must move with their files. The console stores an analysis
+  /// result next to its file and names it after the file.
   @Override
   public List<Renamed> companions(Move move) {
     return move.renames().stream()

@@ -50,13 +50,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Starts, lists and deletes analyses. An analysis belongs to the folder of its result: all who may
-/// read that folder see it. Its state is not stored, but read from its job and its report.
-/// Thread-safe.
+/// Starts, lists and deletes analyses. An analysis belongs to its result folder, and is visible to
+/// everyone who may read that folder. Its state isn't stored, but derived from its job and its
+/// report. Thread-safe.
 public final class AnalysisRecords {
   private static final int PAGE = 200;
 
-  /// The report of a failure is smaller than this.
+  /// The report of a failed analysis is always smaller than this, so larger reports needn't be
+  /// read.
   private static final int FAILURE_BYTES = 1 << 20;
 
   private final Records records;
@@ -64,7 +65,7 @@ public final class AnalysisRecords {
   private final Guard guard;
   private final Millrace engine;
 
-  /// @param engine without a check of rights
+  /// @param engine the engine, without permission checks
   public AnalysisRecords(Records records, FileAnalyses byFile, Guard guard, Millrace engine) {
     this.byFile = byFile;
     this.records = records;
@@ -90,10 +91,10 @@ public final class AnalysisRecords {
 
   /// Starts an analysis for a rule.
   ///
-  /// @param jobs of the caller
-  /// @param findings what the rule tells the receivers of the alerts
-  /// @param recomputed whether only the built-in analysis has changed since the present result. The
-  ///   job then has a low priority, and only new or worse findings are reported
+  /// @param jobs the job interface with the caller's permissions
+  /// @param findings how much detail the rule sends to alert recipients
+  /// @param recomputed whether only the built-in analysis has changed since the current result was
+  ///   computed. The job then has a low priority, and only new or worse findings are reported
   public Analysis start(
       Caller caller,
       AnalysisOperations.Start request,
@@ -117,7 +118,9 @@ public final class AnalysisRecords {
         recomputed ? Priority.LOW : Priority.NORMAL);
   }
 
-  /// Returns what the present result has reported, unless its message is still unsent.
+  /// Returns the findings that the current result has already reported. If its review is pending or
+  /// closed, or its message is still unsent, returns the findings that the review inherited
+  /// instead.
   private Optional<Review.Earlier> alreadyKnown(AnalysisOperations.Start request) {
     Review review =
         records
@@ -184,7 +187,7 @@ public final class AnalysisRecords {
     }
     if (earlier.isPresent() && may(caller, Right.DELETE, started)) {
       earlier.filter(it -> !it.job().equals(started.job())).ifPresent(this::cancel);
-      // The new result need not have all the files of the earlier one.
+      // The new result may not overwrite every file of the earlier one.
       Set<JobId> current = new HashSet<>(List.of(started.job()));
       progress.job().reusedFrom().ifPresent(current::add);
       deleteResult(caller, started, current);
@@ -192,8 +195,8 @@ public final class AnalysisRecords {
     return view(started).orElseGet(() -> view(started, State.WAITING, Optional.empty()));
   }
 
-  /// An analysis keeps files that are saved while it runs, except those of the analysis that it
-  /// replaces, which may still be running.
+  /// Returns the job's overwrite mode. Files saved while the analysis runs are kept, except for the
+  /// output of the analysis that it replaces, which may still be running.
   private Optional<Overwrite> overwrite(AnalysisOperations.Start request) {
     if (!records.inForce(FeatureFormat.RELEASE_07)) {
       return Optional.empty();
@@ -203,8 +206,8 @@ public final class AnalysisRecords {
     return Optional.of(new Overwrite(Overwrite.Mode.UNCHANGED, Optional.empty(), earlier));
   }
 
-  /// A new analysis of a recording answers the earlier ones that came to no judgement, wherever
-  /// their results are. It is listed itself if it comes to none either.
+  /// Closes the reviews of earlier, inconclusive analyses of the same recording, wherever their
+  /// results are stored. If the new analysis is inconclusive too, it is listed in their place.
   private void closeUnjudged(StoredAnalysis started) {
     List<String> terms =
         Stream.of(Review.Standing.QUESTION, Review.Standing.FAILED, Review.Standing.NOT_JUDGED)
@@ -245,8 +248,8 @@ public final class AnalysisRecords {
     }
   }
 
-  /// The analysis of a file's content, under whatever name it was made, among those whose results
-  /// the caller may read.
+  /// Finds an analysis of a file's content whose result the caller may read, even if the file had
+  /// another name when it was analysed.
   ///
   /// @param file a current version that the caller may read
   public Optional<Analysis> ofFile(Caller caller, BucketName bucket, Listed file) {
@@ -267,7 +270,7 @@ public final class AnalysisRecords {
         .anyMatch(input -> place.endsWith("/") ? input.startsWith(place) : input.equals(place));
   }
 
-  /// Describes an analysis, or returns nothing if its files were removed in another way.
+  /// Describes an analysis, or returns empty if its result files were deleted directly.
   Optional<Analysis> view(StoredAnalysis analysis) {
     Optional<JobInfo> job = unlessMissing(() -> engine.jobs().progress(analysis.job()).job());
     return switch (job.map(JobInfo::state).orElse(JobState.SUCCEEDED)) {
@@ -341,8 +344,8 @@ public final class AnalysisRecords {
     var _ = unlessMissing(() -> engine.jobs().cancel(analysis.job()));
   }
 
-  /// Deletes what jobs have written to the folder. Files of people stay, and so do the results of
-  /// other recordings in folders below it.
+  /// Deletes the files that jobs wrote to the result folder. Users' own files are kept, and so are
+  /// the results of other recordings in subfolders.
   private void deleteResult(Caller caller, StoredAnalysis analysis, Set<JobId> except) {
     String folder = analysis.path() + "/";
     Files files = guard.files(caller);

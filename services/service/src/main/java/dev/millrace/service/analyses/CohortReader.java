@@ -20,10 +20,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Sums up the reports that a caller may read. The caller gets no report, so the audit log has no
-/// downloads: it names the folder whose figures were listed. Thread-safe.
+/// Summarises the analysis reports that a caller may read. The caller doesn't receive the reports
+/// themselves, so the audit log records the folder whose figures were listed instead of downloads.
+/// Thread-safe.
 public final class CohortReader {
-  /// The most signs of all persons in one answer. Each takes about 1 KiB of memory.
+  /// The maximum number of vital signs in one response, over all patients. Each takes about 1 KiB
+  /// of memory.
   private static final int MAX_SIGNS = 50_000;
 
   private final Guard guard;
@@ -31,7 +33,7 @@ public final class CohortReader {
   private final Millrace engine;
   private final RecordingResults byRecording;
 
-  /// @param engine without a check of rights
+  /// @param engine the engine, without permission checks
   public CohortReader(Guard guard, Audit audit, Millrace engine, RecordingResults byRecording) {
     this.byRecording = byRecording;
     this.guard = guard;
@@ -66,7 +68,8 @@ public final class CohortReader {
     return new RecordingSummaries(byResult, answered);
   }
 
-  /// The path is that of a result, or that of a recording as [ResultOperations] has it.
+  /// Summarises one result. The path may name either the result folder or, as in
+  /// [ResultOperations], the recording.
   private Optional<RecordingSummary> summary(Caller caller, OfResult result) {
     boolean mayRead =
         guard.may(caller, Right.READ, result.bucket(), result.path() + "/" + Report.FILE);

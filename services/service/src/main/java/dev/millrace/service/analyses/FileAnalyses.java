@@ -32,10 +32,11 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The analyses of files. An analysis belongs to the content that it has read, under any name. Its
-/// record follows the files and the result when they are renamed. It checks no rights. Thread-safe.
+/// Stores analysis records and finds them by file. An analysis belongs to the content that it read,
+/// whatever that content is now called. Its record is updated when the inputs or the result are
+/// renamed. This class doesn't check permissions. Thread-safe.
 public final class FileAnalyses {
-  /// An analysis, as far as it concerns its files.
+  /// The main input file, result folder and job of an analysis.
   public record FileAnalysis(KeyScope mainFile, KeyScope result, JobId job) {}
 
   private final Records records;
@@ -58,24 +59,25 @@ public final class FileAnalyses {
     return index;
   }
 
-  /// Whether [#within] may find something. It parses no JSON.
+  /// Returns whether [#within] might find anything. This is a cheap check that parses no JSON.
   public static boolean mayExist(Records records, KeyScope scope) {
     return FileIndex.mayFind(records, StoredAnalysis.KIND, StoredAnalysis.BY_FILE, scope);
   }
 
-  /// The analyses whose result or one of whose inputs a scope covers.
+  /// Returns the analyses that have their result or an input within a scope.
   public List<FileAnalysis> within(KeyScope scope) {
     return index.find(List.of(FileIndex.within(scope))).stream()
         .map(FileAnalyses::summary)
         .toList();
   }
 
-  /// All analyses, one page at a time.
+  /// Streams all analyses, reading one page at a time.
   public Stream<FileAnalysis> all() {
     return records.stream(StoredAnalysis.KIND, "").map(FileAnalyses::summary);
   }
 
-  /// The analyses whose result is this folder or is in it, in that order.
+  /// Returns the analysis whose result is this folder, followed by the analyses with results inside
+  /// it.
   public Stream<FileAnalysis> under(KeyScope folder) {
     String prefix = folder.toString();
     return Stream.concat(
@@ -98,7 +100,7 @@ public final class FileAnalyses {
     });
   }
 
-  /// Deletes the record for a folder, if it is still that of this job.
+  /// Deletes the record for a result folder, provided that the record still belongs to this job.
   public void forget(KeyScope result, JobId job) {
     String folder = result.toString();
     Records.retry(() -> {
@@ -110,7 +112,8 @@ public final class FileAnalyses {
     });
   }
 
-  /// Only the job knows the exact versions of inputs that were named without one.
+  /// Fills in the content tags of the inputs from the job record. Only the job knows the exact
+  /// versions of inputs that were specified without one.
   private StoredAnalysis withContents(StoredAnalysis analysis) {
     if (!analysis.contents().isEmpty()) {
       return analysis;
@@ -127,7 +130,8 @@ public final class FileAnalyses {
         : analysis;
   }
 
-  /// Returns an analysis with the inputs that its record has no room for. Don't store the result.
+  /// Returns the analysis with all its inputs, including those that didn't fit into its record.
+  /// Don't store the returned value.
   StoredAnalysis withAllInputs(StoredAnalysis analysis) {
     if (analysis.inputs().size() < StoredAnalysis.MAX_INPUTS) {
       return analysis;
@@ -145,7 +149,8 @@ public final class FileAnalyses {
     return analysis.with(inputs, contents);
   }
 
-  /// Whether the recording of the report in a folder has been replaced. The report may be a copy.
+  /// Returns whether the recording behind a folder's report has been replaced since the analysis.
+  /// The report may be a copy.
   boolean isOutdated(KeyScope result) {
     var files = new AnalysedFiles(versions.catalog());
     List<Input> recorded =
@@ -162,15 +167,16 @@ public final class FileAnalyses {
         .isPresent();
   }
 
-  /// The job that has computed the answer of a job.
+  /// Returns the job that actually computed a job's result, which differs if the result was reused.
   private JobId origin(JobId id) {
     return versions.job(id).flatMap(Job::reusedFrom).orElse(id);
   }
 
-  /// The analyses of the present content of a main file and the files beside it. Those that were
-  /// made under this name come first, and then the newest.
+  /// Returns the analyses of the current content of a main file and its companion files. Analyses
+  /// run under this name come first, and then the newest.
   ///
-  /// @param mayChange whether a rename that is noticed here may be stored for a result
+  /// @param mayChange tests whether a rename detected here may be saved in the record for a given
+  ///   result
   List<StoredAnalysis> of(KeyScope file, ContentTag content, Predicate<KeyScope> mayChange) {
     List<StoredAnalysis> found = new ArrayList<>();
     for (Row<StoredAnalysis> row : index.find(List.of(FileIndex.term(content)))) {
@@ -193,8 +199,8 @@ public final class FileAnalyses {
     return found;
   }
 
-  /// Whether the analysis has its result, or has not succeeded. Another result may have been moved
-  /// to its folder.
+  /// Returns whether the analysis is still valid: either its result is in place, or its job hasn't
+  /// succeeded. A different result may have been moved into its folder.
   boolean stands(StoredAnalysis analysis) {
     return hasResult(analysis, analysis.result())
         || versions
@@ -203,8 +209,8 @@ public final class FileAnalyses {
             .isPresent();
   }
 
-  /// The changes that let the records follow keys that are being moved. A result goes with its
-  /// report, and one that has none goes with its main file.
+  /// Returns the record changes needed for keys that are being moved. A result's location follows
+  /// its report or, if there is no report, its main file.
   List<RecordChange> moving(Move move, List<MovedKey> keys) {
     Map<KeyScope, MovedKey> byName = new HashMap<>();
     List<String> terms = new ArrayList<>();
@@ -256,9 +262,9 @@ public final class FileAnalyses {
             input.name());
   }
 
-  /// Updates the records whose inputs or results have left `from`, and are found at `to`.
+  /// Updates the records whose inputs or results have moved from `from` to `to`.
   ///
-  /// @param mayChange whether the record for a result may be changed
+  /// @param mayChange tests whether the record for a given result may be changed
   void follow(KeyScope from, KeyScope to, Predicate<KeyScope> mayChange) {
     for (Row<StoredAnalysis> row : index.find(List.of(FileIndex.within(from)))) {
       var _ = follow(row, new Rename(from, to), mayChange);
@@ -290,13 +296,13 @@ public final class FileAnalyses {
     StoredAnalysis after =
         (resultMoved ? before.at(moved) : before).with(inputs, before.contents());
     if (!after.equals(before) && mayChange.test(after.result())) {
-      // Otherwise the next look at the file notices the rename again.
+      // If this fails, the next lookup of the file detects the rename again.
       var _ = store(row, after);
     }
     return after;
   }
 
-  /// Returns false when the record has changed meanwhile, or the disks are full.
+  /// Updates a record. Returns false if it was changed concurrently, or if the disks are full.
   boolean store(Row<StoredAnalysis> before, StoredAnalysis after) {
     return Failures.tolerating(
         Set.of(ErrorCode.PRECONDITION_FAILED, ErrorCode.DISK_FULL),
@@ -313,7 +319,7 @@ public final class FileAnalyses {
     return resultFile(analysis, folder, Report.FILE).isPresent();
   }
 
-  /// A file in a folder, if this analysis has made it.
+  /// Returns a file in a folder, provided that this analysis produced it.
   Optional<StoredVersion> resultFile(StoredAnalysis analysis, KeyScope folder, String name) {
     return versions
         .find(ObjectRef.current(folder.bucket(), new ObjectKey(folder.path() + name)))
@@ -326,7 +332,8 @@ public final class FileAnalyses {
   }
 
   private record Rename(KeyScope from, KeyScope to) {
-    /// The rename of the highest folder that gives a file its new name, or else that of the file.
+    /// Infers the rename that turned `before` into `after`. It picks the highest folder whose
+    /// rename explains the new name, or else the file itself.
     static Rename between(KeyScope before, KeyScope after) {
       List<KeyScope> from = before.withAncestors();
       List<KeyScope> to = after.withAncestors();

@@ -12,28 +12,28 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Tells the receivers of the alerts what the analyses of rules have found. Each channel gets a
-/// message once, unless the sender dies just after sending it. Thread-safe.
+/// Notifies alert recipients about the findings of analyses that rules started. Each channel
+/// receives a message once, unless the sender crashes just after sending it. Thread-safe.
 ///
-/// @param wanted gives what the rule of a name sends at present
+/// @param wanted returns the level of detail that the named rule currently sends
 public record FindingMessages(
     FileAnalyses analyses, Function<String, Optional<FindingDetail>> wanted) {
-  /// The number of findings in one step that get a message of their own. The others share one.
+  /// The number of findings per step that get their own message. The rest are combined into one.
   private static final int MAX_SINGLE_MESSAGES = 5;
 
   private static final int STEP_FINDINGS = 200;
   private static final int MAX_ENTRIES = 10_000;
 
-  /// One way to the receivers.
+  /// A way to deliver messages to the alert recipients.
   @FunctionalInterface
   public interface Channel {
     /// Returns false when the message may not have arrived.
     boolean send(String key, String text, String link);
   }
 
-  /// Sends what a channel has not got, the worst findings first.
+  /// Sends the findings that a channel hasn't received yet, worst first.
   ///
-  /// @param names of all channels
+  /// @param names the names of all channels
   public void send(String name, Set<String> names, Channel channel) {
     List<StoredAnalysis> due = new ArrayList<>();
     analyses
@@ -75,7 +75,8 @@ public record FindingMessages(
     return analysis.review().flatMap(Review::message).orElseThrow();
   }
 
-  /// The text does not name the rule, whose name may be that of a patient's folder.
+  /// Builds the message text. It omits the rule's name, which may be the name of a patient's
+  /// folder.
   private String text(StoredAnalysis analysis) {
     Message message = message(analysis);
     String what =
@@ -91,7 +92,8 @@ public record FindingMessages(
     return detailed ? what + " (" + message.details().get() + ")" : what;
   }
 
-  /// The record may have been moved or marked meanwhile.
+  /// Records that channels have received a message. The record is looked up again, because it may
+  /// have been moved or marked as seen in the meantime.
   private void noteSent(StoredAnalysis analysis, Set<String> channels, Set<String> all) {
     Records.retry(() -> {
       Optional<Row<StoredAnalysis>> row =

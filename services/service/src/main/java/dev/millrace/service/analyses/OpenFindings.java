@@ -34,9 +34,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// The analyses that need a person, for those who may read their results or their recordings. It
-/// reads only the entries of the index that are in the caller's folders, and checks each against
-/// the rights and the files of this moment. Thread-safe.
+/// Lists the analyses that need review, for callers who may read their results or recordings. It
+/// reads only the index entries for the caller's folders, and checks each one against the current
+/// permissions and files. Thread-safe.
 ///
 /// @param byRecording decides who may read an analysis through its recording
 public record OpenFindings(
@@ -45,19 +45,19 @@ public record OpenFindings(
     RecordingResults byRecording,
     Guard guard,
     Audit audit) {
-  /// The id of an item is this, and the id of its job.
+  /// The prefix of an item id, which is followed by the job id.
   private static final String ID = "recording-";
 
-  /// The most index entries that are read, and the most analyses that are checked, for each
-  /// standing.
+  /// The limits on index entries read and analyses checked, for each review status.
   private static final int MAX_ENTRIES = 4000;
 
   private static final int MAX_COUNTED = 200;
 
-  /// The report of each listed analysis is read.
+  /// The maximum number of analyses listed. Listing an analysis requires reading its report.
   private static final int MAX_LISTED = 20;
 
-  /// Queries that are sent at the same time share a round of the masters.
+  /// The number of concurrent catalog queries. Concurrent queries share one round trip among the
+  /// masters.
   private static final int AT_ONCE = 16;
 
   private static final Map<Standing, Topic> TOPICS =
@@ -74,18 +74,18 @@ public record OpenFindings(
               Comparator.comparing(Review::standing).thenComparingDouble(it -> -it.priority()))
           .thenComparing(StoredAnalysis::job, Comparator.reverseOrder());
 
-  /// The job that the id of an item names, if it is that of a recording.
+  /// Returns the job id in an item id, if the item is a recording.
   public static Optional<JobId> jobOf(String item) {
     return Optional.of(item)
         .filter(id -> id.matches(ID + "[0-9a-f]{32}"))
         .map(id -> JobId.parse(id.substring(ID.length())));
   }
 
-  /// The worst ones first.
+  /// Lists the open findings, worst first.
   ///
-  /// @param marked the ids that the caller has marked for no one else
+  /// @param marked the ids of items that the caller has marked as seen for themselves only
   public Items list(Caller caller, Set<String> marked) {
-    // The duty does this too, but a moment later.
+    // The background task also reviews these, but slightly later.
     List<Row<StoredAnalysis>> pending = rows(caller, Standing.PENDING).limit(MAX_LISTED).toList();
     var _ = each(pending, reviewer::review);
     boolean more = false;
@@ -156,8 +156,9 @@ public record OpenFindings(
     return reviewer.state(analysis) != JobState.SUCCEEDED && byRecording.mayRead(caller, analysis);
   }
 
-  /// A recording is listed once, with its worst analysis. A mark counts for the analyses that had
-  /// been started by then.
+  /// Returns whether a worse analysis of the same recording hides this one, so that each recording
+  /// is listed only once. Marking an analysis as seen also covers the analyses that had been
+  /// started by then.
   private boolean isRepeated(Caller caller, StoredAnalysis analysis, Set<String> marked) {
     return analyses
         .index()
@@ -204,7 +205,8 @@ public record OpenFindings(
                         verdict.severity())));
   }
 
-  /// The recording, or else the result. A local file is stored under a name that says nothing.
+  /// Returns the name to display: the recording's if possible, otherwise the result's. An uploaded
+  /// local file is stored under a meaningless name.
   private KeyScope shownName(Caller caller, StoredAnalysis analysis) {
     KeyScope main = analysis.input(0);
     return !main.bucket().system() && guard.may(caller, Right.READ, main.bucket(), main.path())
@@ -220,7 +222,8 @@ public record OpenFindings(
         .findAny();
   }
 
-  /// Fails with NO_SUCH_RECORD also for an analysis that the caller may not read.
+  /// Returns one finding. Fails with `NO_SUCH_RECORD` if it doesn't exist or the caller may not
+  /// read it.
   public Finding get(Caller caller, JobId job, Set<String> marked) {
     Row<StoredAnalysis> row =
         find(caller, job)
@@ -230,8 +233,8 @@ public record OpenFindings(
                     "analysis: it was deleted or rerun, or you may not read it: look under Analyses"));
     StoredAnalysis analysis = row.value();
     Review review = analysis.review().orElseThrow();
-    // A review is also closed for its age, or by a later analysis, so only the report knows a
-    // failure.
+    // A review can also be closed by age or by a later analysis, so only the report shows whether
+    // the analysis failed.
     Standing standing = reviewer.review(row).map(Verdict::standing).orElse(Standing.PENDING);
     boolean direct = mayReadResult(caller, analysis);
     return new Finding(
@@ -249,21 +252,22 @@ public record OpenFindings(
         review.seen());
   }
 
-  /// How a mark was treated.
+  /// The outcome of marking an analysis as seen.
   public sealed interface Marked {
-    /// The mark is stored and audited, or was so already.
+    /// The mark was stored and audited, or was already in place.
     record Done() implements Marked {}
 
-    /// There is no such analysis that the caller may read.
+    /// The analysis doesn't exist, or the caller may not read it.
     record Unknown() implements Marked {}
 
-    /// The caller may only read, so the mark must count for no one else.
+    /// The caller has only read permission, so the mark must not apply to anyone else.
     record Personal(String subject) implements Marked {}
   }
 
-  /// Marks an analysis for everyone, if the caller may write to its result or its recording.
+  /// Marks an analysis as seen for everyone, if the caller may write to its result or its
+  /// recording.
   ///
-  /// @param seen absent to take the mark back
+  /// @param seen the mark, or empty to remove it
   public Marked mark(Caller caller, JobId job, Optional<Seen> seen) {
     return Records.retrying(() -> {
       Optional<Row<StoredAnalysis>> row = find(caller, job);
@@ -277,7 +281,7 @@ public record OpenFindings(
         return new Marked.Personal(subject);
       }
       Review review = analysis.review().orElseThrow();
-      // What has not ended can't have been seen.
+      // An unfinished analysis can't have been seen.
       if (review.seen().isPresent() != seen.isPresent() && reviewer.state(analysis).ended()) {
         List<RecordChange> changes =
             analyses.index().write(row, analysis.key(), analysis.with(review.seenBy(seen)));

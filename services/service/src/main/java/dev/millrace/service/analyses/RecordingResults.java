@@ -29,16 +29,17 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// Answers [ResultOperations]. A person who may read all files of a recording could compute its
-/// result, and so may read it. That holds only while these files have the content that was
-/// analysed, under the names that the analysis has for them. Thread-safe.
+/// Implements [ResultOperations], which give access to a result through its recording. Anyone who
+/// may read all files of a recording could compute its result, and so may read that result. This
+/// applies only while the files still have the analysed content, under the names in the analysis
+/// record. Thread-safe.
 ///
-/// @param engine without a check of rights
+/// @param engine the engine, without permission checks
 public record RecordingResults(
     FileAnalyses analyses, AnalysisRecords views, Guard guard, Audit audit, Millrace engine) {
   private static final int MAX_FILES = 2000;
 
-  /// What the page of a result needs.
+  /// The result files that may be read this way, which are those that the result page needs.
   private static final Pattern READABLE =
       Pattern.compile(
           "report\\.json|episodes\\.csv|annotations\\.csv|charts/\\d{1,9}\\.levels|pictures/\\d{1,9}\\.png");
@@ -48,11 +49,12 @@ public record RecordingResults(
     handlers.add(ResultOperations.READ, this::read);
   }
 
-  /// Whether the caller may read an analysis because of its recording.
+  /// Returns whether the caller may read an analysis because they may read its recording.
   boolean mayRead(Caller caller, StoredAnalysis stored) {
     StoredAnalysis analysis = analyses.withAllInputs(stored);
     int inputs = analysis.inputs().size();
-    // With exactly this many, further ones may have gone with the record of the job.
+    // With exactly `MAX_INPUTS` inputs, there may have been more that were lost with the job
+    // record.
     return inputs != StoredAnalysis.MAX_INPUTS
         && inputs == analysis.contents().size()
         && IntStream.range(0, inputs)
@@ -63,7 +65,8 @@ public record RecordingResults(
             });
   }
 
-  /// The newest analysis of a main file that has its report, or has not succeeded.
+  /// Returns the newest analysis of a main file that either still has its report or hasn't
+  /// succeeded.
   private Optional<StoredAnalysis> find(Caller caller, KeyScope file) {
     if (file.folder() || !guard.may(caller, Right.READ, file.bucket(), file.path())) {
       return Optional.empty();

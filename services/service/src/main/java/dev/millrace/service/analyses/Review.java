@@ -4,12 +4,14 @@ import dev.millrace.client.operation.AttentionOperations.Seen;
 import java.util.List;
 import java.util.Optional;
 
-/// Whether an analysis needs a person. It is in the record of the analysis, so it follows its moves
-/// and ends with its erasure. Its figures stay in the report, which is encrypted.
+/// Tracks whether an analysis needs a person's attention. It is part of the analysis record, so it
+/// is moved and erased with the analysis. The measured values stay in the report, which is
+/// encrypted.
 ///
-/// @param priority orders those of one standing; the highest comes first
-/// @param message present until the receivers of the alerts have it
-/// @param earlier present while the result of an earlier release is being recomputed
+/// @param priority orders reviews with the same status, highest first
+/// @param message the notification, present until the alert recipients have received it
+/// @param earlier the known findings, present while a result from an earlier release is being
+///   recomputed
 record Review(
     Standing standing,
     double priority,
@@ -23,7 +25,7 @@ record Review(
     this(standing, priority, seen, message, Optional.empty());
   }
 
-  /// What people already know from the result that is being recomputed.
+  /// The findings that users already know from the result that is being recomputed.
   ///
   /// @param findings the first [#MAX_FINDINGS] of [Verdict#findings]
   record Earlier(Standing standing, List<Integer> findings, Optional<Seen> seen) {
@@ -36,7 +38,7 @@ record Review(
     }
   }
 
-  /// The names are keys of the index.
+  /// The status of a review. The constant names are used in index keys.
   enum Standing {
     /// The report has not been read yet.
     PENDING,
@@ -44,18 +46,19 @@ record Review(
     QUESTION,
     FAILED,
     NOT_JUDGED,
-    /// Nothing stands out, or it is old, or a later analysis has answered it. It stays so.
+    /// Nothing stands out, or the analysis is old or has been superseded. This status is final.
     CLOSED
   }
 
-  /// What a rule tells the receivers of the alerts.
+  /// The notification that a rule sends to the alert recipients.
   ///
-  /// @param origin with which its link begins; empty until the analysis has ended
-  /// @param details present when the rule has asked for the name and the finding; empty until then
-  /// @param sent the channels that have it
+  /// @param origin the base URL of the link in the message; empty until the analysis has finished
+  /// @param details present if the rule asked for the file name and the finding; an empty string
+  ///   until the analysis has finished
+  /// @param sent the channels that have received the message
   record Message(String rule, String origin, Optional<String> details, List<String> sent) {}
 
-  /// Whether the analysis is on the first pages.
+  /// Whether the analysis is still listed as needing attention.
   boolean open() {
     return standing != Standing.CLOSED && seen.isEmpty();
   }
@@ -73,7 +76,8 @@ record Review(
     return new Review(standing, priority, seen, message, other);
   }
 
-  /// No one is told of what was seen.
+  /// Sets or clears the seen mark and drops the pending message, since nobody needs to be notified
+  /// of a finding that has been seen.
   Review seenBy(Optional<Seen> other) {
     return new Review(standing, priority, other, Optional.empty());
   }

@@ -23,16 +23,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Notes in the record of each ended analysis whether it needs a person. Thread-safe. See decision
-/// 156.
+/// Reads the report of each finished analysis, and records whether the analysis needs a person's
+/// attention. Thread-safe. See decision 156.
 public final class Reviewer {
-  /// An analysis of an earlier release, or one without its result, is closed at this age.
+  /// The age at which a review is closed if the analysis comes from an earlier release or has lost
+  /// its result.
   private static final Duration RECENT = Duration.ofDays(30);
 
-  /// The most records that one step reads.
+  /// The maximum number of records that one step reads.
   private static final int STEP_RECORDS = 200;
 
-  /// The key of the entry of the index that says that every analysis has a review.
+  /// The key of an index entry that marks that every analysis has been given a review.
   private static final String COMPLETE = "#reviewed";
 
   private static final int TEXT_CHARACTERS = 400;
@@ -43,13 +44,14 @@ public final class Reviewer {
   private final Supplier<Optional<String>> publicUrl;
   private final Clock clock;
 
-  /// Where the next step goes on among the pending analyses, and among those of earlier releases.
+  /// The cursors from which the next step continues, for pending analyses and for analyses from
+  /// earlier releases.
   private volatile Optional<String> pendingAfter = Optional.empty();
 
   private volatile Optional<String> earlierAfter = Optional.empty();
 
-  /// @param engine without a check of rights
-  /// @param publicUrl of this gateway; absent while it does not listen
+  /// @param engine the engine, without permission checks
+  /// @param publicUrl this gateway's URL; empty while it isn't listening
   public Reviewer(
       Catalog catalog, Millrace engine, Supplier<Optional<String>> publicUrl, Clock clock) {
     this.records = new Records(catalog);
@@ -114,7 +116,8 @@ public final class Reviewer {
     return clock.currentMillis() - analysis.startedMillis() < RECENT.toMillis();
   }
 
-  /// Reads the job and the report, and notes what has changed. Absent until the job has ended.
+  /// Reads the job and the report, and updates the review if it has changed. Returns empty until
+  /// the job has finished.
   Optional<Verdict> review(Row<StoredAnalysis> row) {
     StoredAnalysis analysis = row.value();
     Optional<Verdict> verdict = verdict(analysis);
@@ -128,14 +131,16 @@ public final class Reviewer {
     return verdict;
   }
 
-  /// Closes an old analysis whose result is deleted. A recent one may come back out of the trash.
+  /// Closes the review of an old analysis whose result has been deleted. A recent result may still
+  /// be restored from the trash.
   void noteMissing(Row<StoredAnalysis> row) {
     if (!isRecent(row.value())) {
       var _ = analyses.store(row, row.value().with(Review.CLOSED));
     }
   }
 
-  /// Returns the next state of a review, or nothing while a message lacks the address for its link.
+  /// Returns the next state of a review, or empty while the public URL needed for its message is
+  /// unknown.
   private Optional<Review> after(
       StoredAnalysis analysis, Review before, Optional<Verdict> verdict) {
     Standing standing = verdict.map(Verdict::standing).orElse(Standing.PENDING);
@@ -179,7 +184,8 @@ public final class Reviewer {
     };
   }
 
-  /// A job that is forgotten counts as one that has succeeded.
+  /// Returns the state of the analysis job. A job whose record no longer exists counts as
+  /// succeeded.
   JobState state(StoredAnalysis analysis) {
     return unlessMissing(() -> engine.jobs().progress(analysis.job()).job().state())
         .orElse(JobState.SUCCEEDED);

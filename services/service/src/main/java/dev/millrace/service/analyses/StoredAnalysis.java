@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The record of an analysis, under `BUCKET/PATH` of its result.
+/// The catalog record of an analysis, keyed by the `BUCKET/PATH` of its result.
 ///
-/// @param inputs the first ones, when there are many
-/// @param contents of `inputs`. Empty where release 0.2 wrote the record
-/// @param review absent where an earlier release wrote the record
+/// @param inputs the input files, limited to the first `MAX_INPUTS`
+/// @param contents the content tags of `inputs`; empty in records written by release 0.2
+/// @param review empty in records written by earlier releases
 record StoredAnalysis(
     BucketName bucket,
     ObjectKey path,
@@ -32,7 +32,7 @@ record StoredAnalysis(
     Optional<Review> review) {
   static final int MAX_INPUTS = 100;
 
-  /// The term of those whose message is ready to be sent.
+  /// The index term for analyses whose message is ready to be sent.
   static final String DUE = "+";
 
   static final Kind<StoredAnalysis> KIND =
@@ -41,8 +41,8 @@ record StoredAnalysis(
   static final Kind<FileIndex.Entry> BY_FILE =
       new Kind<>("analysis-of-file", FileIndex.Entry.class, Kind.Access.NONE);
 
-  /// Begins the terms of the open ones of a standing. A name of the result or the main file
-  /// follows.
+  /// Returns the prefix of the index terms for open reviews with a given status. The name of the
+  /// result or of the main file follows it.
   static String openTerm(Review.Standing standing) {
     return "?" + standing + " ";
   }
@@ -59,7 +59,8 @@ record StoredAnalysis(
     return new KeyScope(bucket, path + "/");
   }
 
-  /// A value that the analyses of the same files with the same content have in common.
+  /// Returns an identifier that is the same for all analyses of the same files with the same
+  /// content.
   String recording() {
     return Sha256.of((input(0) + "\0" + (contents.isEmpty() ? job : contents)).getBytes(UTF_8))
         .toString();
@@ -69,8 +70,9 @@ record StoredAnalysis(
     return KeyScope.of(inputs.get(index).bucket(), inputs.get(index).key());
   }
 
-  /// An analysis is found by its result, by the names of its inputs, and by the content of its main
-  /// file. With a review it is also found by its job, and by what a person has yet to do.
+  /// Returns the index terms. An analysis is indexed by its result, the names of its inputs and the
+  /// content of its main file. If it has a review, it is also indexed by its job and by what
+  /// remains to be done.
   List<String> terms() {
     List<String> terms = new ArrayList<>(List.of(FileIndex.term(result())));
     inputs.forEach(input -> terms.add(FileIndex.term(KeyScope.of(input.bucket(), input.key()))));

@@ -20,7 +20,7 @@ import java.util.Map;
 final class StoredRecordings {
   private StoredRecordings() {}
 
-  /// @param files with the rights of the caller
+  /// @param files the file interface with the caller's permissions
   static FoundRecordings find(Files files, FindRecordings request) {
     Template template = BuiltIn.orJson(request.template());
     for (Map.Entry<String, String> answer : request.answers().entrySet()) {

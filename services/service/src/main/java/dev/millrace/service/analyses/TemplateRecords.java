@@ -21,13 +21,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Stores templates. Those of administrators are shared, and those of a user are the user's own.
-/// Thread-safe.
+/// Stores analysis templates. Administrators' templates are shared with everyone, and other users'
+/// templates are private. Thread-safe.
 public final class TemplateRecords {
   private static final int MAX_TEMPLATES = 100;
   private static final String SHARED = "shared/";
 
-  /// The key is `shared/NAME`, or the id of a user, `/` and the name.
+  /// The key is `shared/NAME` or `USER_ID/NAME`.
   private static final Kind<NamedTemplate> KIND =
       new Kind<>("template", NamedTemplate.class, Kind.Access.NONE);
 
@@ -52,7 +52,7 @@ public final class TemplateRecords {
         AnalysisOperations.REMOVE_TEMPLATE, (caller, request) -> remove(caller, request.name()));
   }
 
-  /// Fails while a node may run that can't read this template.
+  /// Fails if the cluster may still contain a node that is too old to read this template.
   public static void requireFormat(Records records, Template template) {
     if (template.algorithm().flatMap(Template.Algorithm::setting).isPresent()
         || template.files().orElse(List.of()).stream()

@@ -14,11 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What an ended analysis says in short. Of several persons, the one with the worst result counts.
+/// A short summary of a finished analysis. If the recording covers several patients, the worst
+/// result counts.
 ///
-/// @param text a phrase, which may have a patient's name and figures
-/// @param findings a digest for each finding of any person, which has its sign and severity but no
-///   figure
+/// @param text a phrase that may contain a patient's name and measurements
+/// @param findings a digest of each finding for any patient, covering the vital sign and the
+///   severity but no measured value
 record Verdict(
     Standing standing,
     double priority,
@@ -54,8 +55,8 @@ record Verdict(
         worst.standing, worst.priority, worst.severity, worst.text + more, digests(summaries));
   }
 
-  /// A severe finding also has the digest of a moderate one, so a result that is no worse than
-  /// another has a subset of its digests.
+  /// Computes the digests of the findings. A severe finding also gets the digest of a moderate one,
+  /// so a result that is no worse than another has a subset of its digests.
   private static List<Integer> digests(List<PersonSummary> persons) {
     List<Integer> digests = new ArrayList<>();
     Map<String, Integer> counts = new HashMap<>();

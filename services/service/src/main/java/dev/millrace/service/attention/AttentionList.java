@@ -27,20 +27,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Answers [AttentionOperations]. The list is made for each request from what the caller may read
-/// at that moment. Only the marks are stored, and they name no path. Thread-safe.
+/// Implements [AttentionOperations], the list of items that need a user's attention. The list is
+/// computed for each request from what the caller may currently read. Only the "seen" marks are
+/// stored, and they contain no paths. Thread-safe.
 public record AttentionList(
     Records records, OpenFindings findings, OwnItems own, Audit audit, Clock clock) {
-  /// The items that one account has marked for itself.
+  /// The items that one account has marked as seen for itself only.
   ///
-  /// @param ids oldest first
+  /// @param ids the item ids, oldest first
   record SeenItems(List<String> ids) {}
 
   /// The key is the id of the account.
   static final Kind<SeenItems> KIND =
       new Kind<>("seen-items", SeenItems.class, Kind.Access.NONE).since(FeatureFormat.MOVES);
 
-  /// Beyond these the oldest marks are forgotten, and their items may show again.
+  /// Beyond this limit the oldest marks are dropped, and their items may reappear.
   private static final int MAX_MARKS = 2000;
 
   public static List<Kind<?>> kinds() {
@@ -111,7 +112,7 @@ public record AttentionList(
     }
   }
 
-  /// @param subjects for the audit log, by the ids of the items
+  /// @param subjects descriptions for the audit log, by item id
   private SeenItems store(Caller caller, Map<String, String> subjects, boolean undo) {
     Optional<Row<SeenItems>> row = records.get(KIND, caller.id());
     List<String> ids = new ArrayList<>(row.map(it -> it.value().ids()).orElse(List.of()));

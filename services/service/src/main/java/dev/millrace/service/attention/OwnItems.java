@@ -27,24 +27,26 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The items that concern one account: its rules, jobs, shares and upload links. None quotes a
-/// failure, which may name a file that the account has lost. Thread-safe.
+/// Builds the attention items for one account's rules, jobs, shares and upload links. Items never
+/// quote an error message, which could name a file that the account may no longer read.
+/// Thread-safe.
 ///
-/// An id is a stem that names the thing, a dot, and a number that changes with what there is to
-/// see.
+/// An item id consists of a stem that identifies the subject, a dot, and a number that changes
+/// whenever there is something new to see.
 public record OwnItems(
     Handlers handlers, RuleRecords ruleRecords, Guard guard, Links links, Clock clock) {
   /// Failed jobs and shares are listed for this long.
   private static final Duration RECENT = Duration.ofDays(30);
 
-  /// Failures are searched among this many of the newest jobs.
+  /// The number of recent jobs that are searched for failures.
   private static final int SEARCHED_JOBS = 200;
 
   private static final int NAME_CHARACTERS = 60;
 
-  /// All items, also the marked ones.
+  /// Returns all items, including those marked as seen.
   ///
-  /// @param marked tells how many files of an upload link were seen
+  /// @param marked the ids marked as seen, which show how many files of an upload link have been
+  ///   seen
   List<Item> of(Caller caller, Set<String> marked) {
     return Stream.of(
             rules(caller), jobs(caller), shares(caller), uploads(caller, marked), fullLinks(caller))
@@ -52,7 +54,8 @@ public record OwnItems(
         .toList();
   }
 
-  /// Returns the id of an item without its final number, or an empty text if it is not such an id.
+  /// Returns an item id without its final number, or an empty string if the id has a different
+  /// form.
   static String stem(String id) {
     return id.matches("[\\w.-]{1,80}\\.\\d{1,18}") ? id.substring(0, id.lastIndexOf('.')) : "";
   }
@@ -92,7 +95,7 @@ public record OwnItems(
                                         : rule.owner() + " or ")))));
   }
 
-  /// A folder, and the folders in it, as far as the caller may read them.
+  /// Returns those of a folder and its granted subfolders that the caller may read.
   private Stream<KeyScope> readableIn(Caller caller, KeyScope folder) {
     return Stream.concat(
             Stream.of(folder),
@@ -120,13 +123,14 @@ public record OwnItems(
                 "new files won't be processed until the problem is fixed"));
   }
 
-  /// Changes with the problem, and when the rule has worked in between.
+  /// Returns the number for a blocked rule's item id. It changes when the problem changes, or when
+  /// the rule has processed files in between.
   private static long stop(RuleStatus rule) {
     return Integer.toUnsignedLong(
         (rule.problem() + " " + rule.done() + " " + rule.failed()).hashCode());
   }
 
-  /// A failed analysis is listed as a recording.
+  /// Lists recently failed jobs, except for analyses, which are listed as recordings.
   private Stream<Item> jobs(Caller caller) {
     return guard
         .jobs(caller)

@@ -17,11 +17,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// What `health` and the alerts say about backups. A backup that fails or is overdue makes the
-/// store unhealthy only when a schedule has promised it. Thread-safe.
+/// Reports backup problems for `health` and for alerts. A failed or overdue backup makes the store
+/// unhealthy only if backups are scheduled. Thread-safe.
 public final class BackupHealth {
 
-  /// A backup of this age is old if there is no schedule, or if its disk takes turns.
+  /// The age at which a backup counts as overdue if there is no schedule, or if its disk is one of
+  /// several in rotation.
   private static final Duration OLD_AFTER = Duration.ofDays(30);
 
   private final BackupRecords records;
@@ -140,8 +141,8 @@ public final class BackupHealth {
     return problems;
   }
 
-  /// The worst that is wrong with a disk. Only a loss makes the store unhealthy: of whole
-  /// snapshots, or of parts of the newest one.
+  /// Returns a disk's most serious problem. Only data loss makes the store unhealthy: whole
+  /// snapshots are missing, or the newest one is damaged.
   private Optional<Problem> ofDisk(StoredDisk disk, boolean several, boolean scheduled) {
     String name = (several ? "disk '" + disk.name() + "' of " : "") + Text.printable(disk.target());
     String plugIn = several ? "plug it in, and " : "";

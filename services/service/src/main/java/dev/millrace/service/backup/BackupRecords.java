@@ -21,14 +21,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// The records of backups. Thread-safe.
+/// The catalog records for backups: targets, the schedule, tasks and the state after a restore.
+/// Thread-safe.
 public final class BackupRecords {
 
-  /// A target, under its address.
+  /// A backup target, keyed by its address.
   ///
-  /// @param owner what its marker must say; empty in a restored store, until that takes it over
-  /// @param attemptMillis when the last backup to it was begun
-  /// @param cleanMillis it holds no bytes that were deleted before this time
+  /// @param owner the owner that the target's marker must name; empty in a restored store until it
+  ///   takes over the target
+  /// @param attemptMillis when the last backup to this target started
+  /// @param cleanMillis the target holds no data that was deleted before this time
   /// @param errorInfo the code and details of `failure`, from feature format 13 on
   public record StoredTarget(
       SealedTarget sealed,
@@ -87,7 +89,8 @@ public final class BackupRecords {
       return withFailure(Optional.of(why));
     }
 
-    /// Notes what a reader has found, unless a failure is known.
+    /// Records damage that was found while reading the target, unless a failure is already
+    /// recorded.
     public StoredTarget damaged(String why) {
       return failure.isPresent()
           ? this
@@ -96,14 +99,15 @@ public final class BackupRecords {
                   .with(ErrorInfo.REASON, READER_REASON));
     }
 
-    /// Whether its failure is one of [#damaged]. Earlier releases recorded that only in the text.
+    /// Returns whether the failure was recorded by [#damaged]. Earlier releases indicated this only
+    /// in the text.
     public boolean failedInReader() {
       return errorInfo
           .map(info -> info.reason().equals(READER_REASON))
           .orElseGet(() -> failure.filter(why -> why.startsWith(BY_READER)).isPresent());
     }
 
-    /// Returns this target as the feature format in force allows it to be stored.
+    /// Returns this target in a form that the active feature format can store.
     public StoredTarget storableIn(Records records) {
       return withFailure(failure.map(text -> records.storable(new ErrorMessage(text, errorInfo))));
     }
@@ -150,7 +154,8 @@ public final class BackupRecords {
     }
   }
 
-  /// The task that runs. Its master writes the record again every second.
+  /// The backup task that is currently running. The master that runs it rewrites the record every
+  /// second.
   ///
   /// @param attempt changes when the task is taken over
   public record RunningTask(BackupTask task, String node, String attempt) {}
@@ -158,10 +163,11 @@ public final class BackupRecords {
   /// The record of [GarbageHold].
   public record Hold(String task) {}
 
-  /// The record of [StorePause].
+  /// The record of [StorePause], which describes the backup that this store was restored from.
   ///
-  /// @param nextVolume the first volume that is still to be filled; absent when all are
-  /// @param unreadVolume the one of which the last attempt could not read all
+  /// @param nextVolume the first volume that still has to be filled from the backup; empty when all
+  ///   are filled
+  /// @param unreadVolume the volume that the last attempt couldn't read completely
   public record Restored(
       SealedTarget source,
       String snapshot,
@@ -170,17 +176,19 @@ public final class BackupRecords {
       long lastVolume,
       Optional<Long> unreadVolume) {}
 
-  /// The key of a kind that has one record.
+  /// The key used by kinds that have only one record.
   public static final String ONLY = "store";
 
-  /// A target gets all data, so an earlier catalog must not bring back one that was removed.
+  /// A target receives all data, so restoring an earlier catalog must not bring back a target that
+  /// was removed.
   public static final Kind<StoredTarget> TARGETS =
       new Kind<>("backup-target", StoredTarget.class, Kind.Access.ACCOUNTS);
 
   public static final Kind<BackupSchedule> SCHEDULE =
       new Kind<>("backup-schedule", BackupSchedule.class, Kind.Access.ACCOUNTS);
 
-  /// This record lets a master write to a target, so no restore brings it or its hold back.
+  /// This record authorises a master to write to a target, so a restore never brings back either
+  /// the record or its garbage hold.
   public static final Kind<RunningTask> RUNNING =
       new Kind<>("backup-task", RunningTask.class, Kind.Access.GRANTS);
 
@@ -206,7 +214,7 @@ public final class BackupRecords {
     return records.all(TARGETS, "").stream().map(Row::value).toList();
   }
 
-  /// The target with this address, or NO_SUCH_RECORD.
+  /// Returns the target with this address, or fails with `NO_SUCH_RECORD`.
   public StoredTarget target(String address) {
     return targets().stream()
         .filter(it -> it.address().equals(address))

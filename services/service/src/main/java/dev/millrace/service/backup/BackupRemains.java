@@ -7,15 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// A target, or one of its several disks, that may still hold the bytes of erased files.
+/// A backup target, or one of its rotating disks, that may still contain the data of erased files.
 ///
-/// @param untilMillis when the schedule has pruned them at the latest, if its backups succeed;
-///   absent without a schedule, and while the target has snapshots that no prune removes or disks
-///   that take turns
+/// @param untilMillis the latest time by which scheduled backups will have pruned the data,
+///   provided that they succeed. Empty if there is no schedule, or if the target has rotating disks
+///   or snapshots that are never pruned
 public record BackupRemains(String target, Optional<Long> untilMillis) {
 
-  /// The targets that may hold what was erased at this time. Those that were removed from the store
-  /// are not known.
+  /// Returns the targets that may still contain data erased at the given time. Targets that have
+  /// been removed from the store are unknown, and so not included.
   public static List<BackupRemains> of(Catalog catalog, long erasedMillis) {
     var records = new BackupRecords(catalog);
     Optional<Long> until =

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// The records of the disks of backup targets. The record of a target sums up those of its disks,
-/// and changes with them. Thread-safe.
+/// The catalog records for the disks of backup targets. A target's record summarises its disks'
+/// records, and is updated together with them. Thread-safe.
 public final class DiskRecords {
 
   /// The key is the name of the disk, a space, and the address of the target.
@@ -47,7 +47,8 @@ public final class DiskRecords {
     return disk.name() + " " + disk.target();
   }
 
-  /// The disks of a target, by name. One that no task has seen since 0.3.0 has none.
+  /// Returns a target's disks, ordered by name. The list is empty if no task has accessed the
+  /// target since 0.3.0.
   public List<StoredDisk> of(String address) {
     return records.all(KIND, "").stream()
         .map(Row::value)
@@ -55,7 +56,7 @@ public final class DiskRecords {
         .toList();
   }
 
-  /// The names of the disks of a target that an erasure has not reached.
+  /// Returns the names of a target's disks to which some erasure hasn't been applied yet.
   public List<String> unerased(String address) {
     ErasedList erased = ErasedList.read(records.versions().catalog());
     return of(address).stream().filter(disk -> disk.lacks(erased)).map(StoredDisk::name).toList();
@@ -66,7 +67,8 @@ public final class DiskRecords {
     return of(address).stream().anyMatch(disk -> disk.onStoreDisk().orElse(false));
   }
 
-  /// The record of a disk, or the one with which it would begin. NO_SUCH_RECORD without the target.
+  /// Returns a disk's record, or its initial record if it has none yet. Fails with `NO_SUCH_RECORD`
+  /// if the target doesn't exist.
   public StoredDisk get(String address, String name) {
     return among(of(address), targets.target(address), name);
   }
@@ -91,7 +93,7 @@ public final class DiskRecords {
     replace(address, name, disk -> Optional.of(change.apply(disk)));
   }
 
-  /// Forgets one of several disks.
+  /// Removes the record of one disk from a target that has several.
   public void remove(String address, String name, RecordChange... also) {
     List<String> names =
         of(targets.target(address).address()).stream().map(StoredDisk::name).toList();
@@ -104,7 +106,8 @@ public final class DiskRecords {
     replace(address, name, _ -> Optional.empty(), also);
   }
 
-  /// Every change also writes the target's record, whose revision so guards all its disks.
+  /// Changes or deletes a disk's record. Every change also writes the target's record, so that
+  /// record's revision guards all its disks against concurrent changes.
   private void replace(
       String address,
       String name,
@@ -127,7 +130,8 @@ public final class DiskRecords {
     });
   }
 
-  /// The time that is closest to now counts, so that a clock that was ahead leaves no trace.
+  /// Summarises the disks in the target's record. It uses the backup time closest to now instead of
+  /// the latest, so that a clock that was once ahead has no lasting effect.
   private BackupRecords.StoredTarget sum(
       BackupRecords.StoredTarget target, List<StoredDisk> disks) {
     long now = clock.currentMillis();

@@ -3,15 +3,16 @@ package dev.millrace.service.backup;
 import java.time.Duration;
 import java.util.Optional;
 
-/// How far the schedule has read the data of a disk back. A round reads the slices of all packs in
-/// order, and keeps pace with the clock, so a disk that was away catches up. Pure.
+/// The progress of the scheduled verification of a backup disk. Each round reads all packs, slice
+/// by slice in order. It keeps pace with the clock, so a disk that was disconnected catches up.
+/// Pure.
 ///
-/// @param beganMillis when the present round began
-/// @param slice the first that it has not read
-/// @param doneMillis when the last round ended
+/// @param beganMillis when the current round started
+/// @param slice the first slice that this round hasn't read
+/// @param doneMillis when the last round finished
 public record ReadBack(long beganMillis, int slice, Optional<Long> doneMillis) {
 
-  /// The time in which all data is read.
+  /// The time in which one round reads all data.
   public static final Duration ROUND = Duration.ofDays(30);
 
   /// The ids of packs are random. Their first bits divide them into this many equal slices.
@@ -22,7 +23,7 @@ public record ReadBack(long beganMillis, int slice, Optional<Long> doneMillis) {
     return new ReadBack(nowMillis, 0, Optional.of(nowMillis));
   }
 
-  /// The end of the slices that must be read before the next backup.
+  /// Returns the exclusive end of the slices that must be read before the next backup.
   ///
   /// @param period the time until that backup
   public int dueSlice(long nowMillis, Duration period) {
@@ -31,7 +32,7 @@ public record ReadBack(long beganMillis, int slice, Optional<Long> doneMillis) {
     return Math.clamp(elapsedMillis * SLICES / ROUND.toMillis(), slice + 1, SLICES);
   }
 
-  /// The state when the slices before `end` were read.
+  /// Returns the state after all slices before `end` have been read.
   public ReadBack reaching(int end, long nowMillis) {
     return end == SLICES ? done(nowMillis) : new ReadBack(beganMillis, end, doneMillis);
   }

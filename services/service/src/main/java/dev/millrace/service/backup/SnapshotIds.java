@@ -4,14 +4,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The snapshots that the store knows on a disk, each list oldest first. Pure.
+/// The ids of the snapshots that the store knows about on one backup disk. Each list is ordered
+/// oldest first. Pure.
 ///
-/// @param expected those that must be there
-/// @param unsettled those whose writing or deleting was begun
-/// @param missing the expected ones that the last task did not find
-/// @param damaged those that it found with lost parts
-/// @param held those that another store wrote. They may have files that this one never had, so no
-///   prune removes them
+/// @param expected the snapshots that should exist
+/// @param unsettled the snapshots whose writing or deletion has started but isn't confirmed
+/// @param missing the expected snapshots that the last task didn't find
+/// @param damaged the snapshots in which the last task found parts missing
+/// @param held the snapshots written by another store. They may contain files that this store never
+///   had, so they are never pruned
 public record SnapshotIds(
     List<String> expected,
     List<String> unsettled,
@@ -22,7 +23,7 @@ public record SnapshotIds(
   public static final SnapshotIds NONE =
       new SnapshotIds(List.of(), List.of(), List.of(), List.of(), List.of());
 
-  /// Each list has only this many of the newest, so that all fit into a record.
+  /// Each list keeps only this many of the newest ids, so that everything fits into one record.
   private static final int MAX_IDS = 2500;
 
   public SnapshotIds unsettling(List<String> ids) {
@@ -38,7 +39,8 @@ public record SnapshotIds(
         minus(held, ids));
   }
 
-  /// The state after a look at the disk. A snapshot that was read is expected from then on.
+  /// Returns the state after the disk has been inspected. A snapshot that was read is expected from
+  /// then on.
   public SnapshotIds finding(List<String> listed, List<String> read, List<String> foundDamaged) {
     return new SnapshotIds(
         plus(expected, read),
@@ -48,7 +50,7 @@ public record SnapshotIds(
         held);
   }
 
-  /// The state after a listing, which lacks these snapshots.
+  /// Returns the state after a listing from which these snapshots were missing.
   public SnapshotIds lacking(List<String> ids) {
     return new SnapshotIds(
         expected, unsettled, minus(expected, minus(expected, ids)), damaged, held);

@@ -19,9 +19,9 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Which snapshots stay. `7d` keeps the newest snapshot of each of the last seven days that have
-/// one. Periods without a snapshot don't count, so neither a long break nor a clock that jumps
-/// ahead makes all snapshots expire. Periods are those of UTC. Pure.
+/// The retention policy for snapshots. For example, `7d` keeps the newest snapshot from each of the
+/// last seven days that have one. Periods without a snapshot don't count, so neither a long break
+/// nor a forward clock jump expires all snapshots. Periods are in UTC. Pure.
 public record SnapshotRetention(Map<ChronoUnit, Integer> counts) {
 
   public static final String DEFAULT = "7d,4w,12m";
@@ -40,10 +40,10 @@ public record SnapshotRetention(Map<ChronoUnit, Integer> counts) {
           "y",
           ChronoUnit.YEARS);
 
-  /// A Monday on which a year began, so every kind of period began then.
+  /// A Monday that was also the first day of a year, so every kind of period starts there.
   private static final LocalDateTime ORIGIN = LocalDateTime.of(1968, 1, 1, 0, 0);
 
-  /// Reads a rule, or fails with INVALID_ARGUMENT.
+  /// Parses a retention policy, or fails with `INVALID_ARGUMENT`.
   public static SnapshotRetention parse(String text) {
     Map<ChronoUnit, Integer> counts = new EnumMap<>(ChronoUnit.class);
     for (String word : text.split(",", -1)) {
@@ -58,14 +58,14 @@ public record SnapshotRetention(Map<ChronoUnit, Integer> counts) {
     return new SnapshotRetention(counts);
   }
 
-  /// The ids of the snapshots that stay. The newest always does. Each period keeps its best
-  /// snapshot: the newest of those that got the most of the store. The rule is applied to all
-  /// snapshots, to those that were written complete, and to those that still are. So an incomplete
-  /// snapshot never pushes out a complete one, and damage, which may pass, never makes a snapshot
-  /// go.
+  /// Returns the ids of the snapshots to keep, which always include the newest. Each period keeps
+  /// its best snapshot: the newest of those with the fewest missing chunks. The policy is applied
+  /// three times: to all snapshots, to those that were complete when written, and to those that are
+  /// still complete. An incomplete snapshot therefore never displaces a complete one, and damage,
+  /// which may be temporary, never causes a snapshot to be removed.
   ///
-  /// @param snapshots as they were written, oldest first
-  /// @param damaged the ids of those that have lost parts since
+  /// @param snapshots the snapshots as they were written, oldest first
+  /// @param damaged the ids of the snapshots that have lost parts since then
   public Set<String> kept(List<SnapshotSummary> snapshots, Set<String> damaged) {
     Set<String> kept = new HashSet<>();
     snapshots.reversed().stream().limit(1).map(SnapshotSummary::id).forEach(kept::add);
@@ -80,9 +80,10 @@ public record SnapshotRetention(Map<ChronoUnit, Integer> counts) {
     return kept;
   }
 
-  /// Applies the rule so that a snapshot from a clock that was ahead pushes out no other.
+  /// Applies the policy so that a snapshot dated in the future by a wrong clock displaces no other
+  /// snapshot.
   ///
-  /// @param earliestMillis the earliest that the true time can be
+  /// @param earliestMillis a lower bound for the true time
   public Set<String> kept(
       List<SnapshotSummary> snapshots, Set<String> damaged, long earliestMillis) {
     long lastMillis = earliestMillis + Clock.TOLERANCE.toMillis();
@@ -107,8 +108,8 @@ public record SnapshotRetention(Map<ChronoUnit, Integer> counts) {
     return best.values();
   }
 
-  /// The latest time at which a snapshot of this moment is pruned, if a backup succeeds in each
-  /// period from then on.
+  /// Returns the latest time by which a snapshot taken at `millis` will be pruned, provided that a
+  /// backup succeeds in every period from then on.
   long endMillis(long millis, Duration period) {
     long end = millis + Duration.ofDays(1).toMillis();
     for (Map.Entry<ChronoUnit, Integer> rule : counts.entrySet()) {

@@ -4,15 +4,16 @@ import dev.millrace.content.erased.ErasedList;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// What the store knows of one disk of a target. A bucket counts as a disk. A target has several
-/// when they take turns at its path.
+/// The store's record of one disk of a backup target. An S3 bucket counts as one disk. A target has
+/// several disks if they are mounted at its path in rotation.
 ///
-/// @param lastGoodMillis the moment of its newest complete snapshot
-/// @param cleanMillis it holds no bytes that were deleted before this time
-/// @param earlierKey whether a recovery key that was replaced may still open it
-/// @param erasures the [ErasedList#fingerprint] of those in force on it; absent before format 11
-/// @param onStoreDisk whether it shared a disk with the store when it was last written; absent if
-///   that is unknown, and before format 12
+/// @param lastGoodMillis the time of the newest complete snapshot
+/// @param cleanMillis the disk holds no data that was deleted before this time
+/// @param earlierKey whether a replaced recovery key may still decrypt the disk
+/// @param erasures the [ErasedList#fingerprint] of the erasures applied to the disk; empty before
+///   format 11
+/// @param onStoreDisk whether the backup shared a disk with the store when it was last written;
+///   empty if unknown, and before format 12
 public record StoredDisk(
     String target,
     String name,
@@ -25,7 +26,7 @@ public record StoredDisk(
     Optional<Long> erasures,
     Optional<Boolean> onStoreDisk) {
 
-  /// A disk without a known snapshot.
+  /// Creates the record of a disk that has no known snapshots.
   public static StoredDisk added(String target, String name, long nowMillis, long cleanMillis) {
     return new StoredDisk(
         target,
@@ -67,7 +68,8 @@ public record StoredDisk(
     return edit(it -> it.onStoreDisk = shared);
   }
 
-  /// Whether its snapshots may still give files that the store has erased.
+  /// Returns whether files that the store has erased may still be restorable from this disk's
+  /// snapshots.
   public boolean lacks(ErasedList erased) {
     return !erased.isEmpty()
         && (lastGoodMillis.isPresent() || !snapshots.expected().isEmpty())

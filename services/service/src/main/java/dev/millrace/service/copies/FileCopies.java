@@ -27,14 +27,14 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Answers [FileOperations#COPIES] and [FileOperations#LOST].
+/// Implements [FileOperations#COPIES] and [FileOperations#LOST].
 public final class FileCopies {
   private FileCopies() {}
 
   /// Adds the handlers.
   ///
-  /// @param files with the rights of a caller
-  /// @param admin without a check of rights
+  /// @param files returns the file interface with a caller's permissions
+  /// @param admin the admin interface, without permission checks
   public static void addTo(
       Handlers handlers,
       Function<Caller, Files> files,
@@ -62,7 +62,7 @@ public final class FileCopies {
         });
   }
 
-  /// @param volumes of the version; none when its bytes are in the catalog
+  /// @param volumes the version's volumes; empty if its data is stored in the catalog
   static Copies count(List<Volume> volumes, StoragePolicy policy, ClusterStatus status) {
     List<NodeId> masters =
         status.masters().stream().map(seat -> seat.master().id().node()).toList();

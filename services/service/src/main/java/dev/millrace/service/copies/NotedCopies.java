@@ -25,7 +25,8 @@ import dev.millrace.wire.FeatureFormat;
 import java.util.List;
 import java.util.Optional;
 
-/// Answers [MoveOperations#NOTE_COPY] and [EraseOperations#NOTE_ROWS]. Thread-safe.
+/// Implements [MoveOperations#NOTE_COPY] and [EraseOperations#NOTE_ROWS], with which clients report
+/// where a copy or a table of rows came from, so that an erasure can trace it. Thread-safe.
 public record NotedCopies(Catalog catalog, ContentStore content, Guard rights) {
   private static final int MAX_CANDIDATES = 16;
 
@@ -85,7 +86,8 @@ public record NotedCopies(Catalog catalog, ContentStore content, Guard rights) {
     return new Versions(catalog).find(ref);
   }
 
-  /// A source without an MD5 is compared at both ends only, because a program waits for this.
+  /// Checks that one version is a copy of another. A source without an MD5 is compared only at its
+  /// start and end, because a client is waiting.
   private boolean isCopy(StoredVersion copy, StoredVersion source) {
     if (copy.sizeBytes() != source.sizeBytes() || copy.sequence() <= source.sequence()) {
       return false;

@@ -2,13 +2,14 @@ package dev.millrace.service.erase;
 
 import dev.millrace.client.operation.EraseOperations.Group;
 
-/// How closely something belongs to the files of an erasure. The first three are the [Group]s.
+/// How closely something is related to the files being erased, from closest to most distant. The
+/// first three constants correspond to the [Group]s.
 enum Closeness {
   OWN,
   MIXED,
   POSSIBLE,
 
-  /// It may as well come from another file. It is named, and no option destroys it.
+  /// The item could equally come from another file. It is reported, but never destroyed.
   UNTRACED;
 
   boolean within(Closeness limit) {
@@ -19,7 +20,7 @@ enum Closeness {
     return this != UNTRACED && listed().within(limit);
   }
 
-  /// The group under which it is listed. [#UNTRACED] has none.
+  /// Returns the group under which items are listed. [#UNTRACED] has none.
   Group listed() {
     return Group.valueOf(name());
   }

@@ -9,21 +9,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Follows the copies whose bytes were written again, by their [SourceRecords].
+/// Traces copies whose data was rewritten instead of shared, using their [SourceRecords].
 record CopyTrace(Findings findings, Evidence evidence) {
   void run(Catalog catalog) {
     CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_COPY, "")
         .forEach(record -> follow(record.value()));
   }
 
-  /// Follows the value of one record.
+  /// Traces the copy that one source record describes.
   void follow(Bytes value) {
     List<Source> row = SourceRecords.decode(value);
     Source copy = row.getFirst();
     List<Source> sources = row.subList(1, row.size());
     Source first = sources.getFirst();
     if (first.isLocal()) {
-      // The archive's other files may be the data of others.
+      // The archive's other files may contain other people's data.
       sources.stream()
           .flatMap(file -> evidence.asLocal(file).stream())
           .reduce(Derivation::closer)
@@ -34,7 +34,7 @@ record CopyTrace(Findings findings, Evidence evidence) {
                       .because("a shipped folder with the bytes of " + it.reason())));
       return;
     }
-    // A copy with the content of its source is compared with other files by itself.
+    // A copy with the same content as its source is compared with other files separately.
     Optional<Derivation> traced =
         sources.size() == 1 && first.content().equals(copy.content())
             ? evidence.proven(first, () -> "").map(it -> it.because("a copy of " + it.reason()))
@@ -45,8 +45,9 @@ record CopyTrace(Findings findings, Evidence evidence) {
         findings.expectContent(copy, derivation);
       }
     });
-    // A client moves a large file by such a copy, so the old name belongs to the new one.
-    // A copy that only may belong to the files says nothing about a result, whose inputs decide.
+    // Clients move large files with such copies, so the source belongs to the erasure if the copy
+    // does. A copy that only possibly belongs says nothing about a job result, which is classified
+    // by its inputs.
     if (isWhole(copy, first) && !findings.isSpared(copy.version())) {
       boolean upload = evidence.origins().result(first).isEmpty();
       Derivation.closest(findings.named(copy.version()), findings.sharing(copy))
@@ -56,13 +57,13 @@ record CopyTrace(Findings findings, Evidence evidence) {
     }
   }
 
-  /// Whether a copy has all bytes of a source, and no others.
+  /// Returns whether a copy consists of all the bytes of a source and nothing else.
   static boolean isWhole(Source copy, Source source) {
     return source.takenBytes() == source.content().sizeBytes()
         && source.takenBytes() == copy.takenBytes();
   }
 
-  /// The derivation of a copy of this size.
+  /// Classifies a copy of the given size by its sources.
   Optional<Derivation> ofCopy(long sizeBytes, List<Source> sources) {
     List<Optional<Derivation>> derivations =
         new ArrayList<>(sources.stream().map(this::ofSource).toList());

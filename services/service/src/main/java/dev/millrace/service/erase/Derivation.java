@@ -4,18 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// How and why something belongs to the files of an erasure.
+/// How closely something is related to the files being erased, and the reason to show the user.
 record Derivation(Closeness group, String reason) {
   Derivation because(String other) {
     return new Derivation(group, other);
   }
 
-  /// Returns this derivation in a group that is no closer than `limit`.
+  /// Returns this derivation, weakened if necessary so that it is no closer than `limit`.
   Derivation atBest(Closeness limit) {
     return group.within(limit) ? new Derivation(limit, reason) : this;
   }
 
-  /// The closer of two derivations, or else the first.
+  /// Returns the closer of two derivations, or the first if they are equally close.
   static Derivation closer(Derivation first, Derivation second) {
     return first.group.within(second.group) ? first : second;
   }
@@ -30,10 +30,10 @@ record Derivation(Closeness group, String reason) {
     return present.stream().reduce(Derivation::closer);
   }
 
-  /// The derivation of something that was made from several sources. Its reason is that of the
-  /// closest one.
+  /// Combines the derivations of several sources into the derivation of their product. The reason
+  /// is taken from the closest source.
   ///
-  /// @param sources absent for one that has nothing to do with the erasure
+  /// @param sources one entry per source, empty if the source is unrelated to the erasure
   static Optional<Derivation> ofAll(List<Optional<Derivation>> sources) {
     boolean allOwn =
         sources.stream()

@@ -27,12 +27,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Carries out an [ErasePlan] in the catalog. Each step can be repeated. Thread-safe.
+/// Executes an [ErasePlan] in the catalog. Every step is idempotent. Thread-safe.
 record Destruction(Catalog catalog, IdSource ids) {
-  /// Changes that are sent at the same time share a commit of the catalog.
+  /// The number of concurrent changes. Concurrent changes share one catalog commit.
   private static final int AT_ONCE = 32;
 
-  /// Links and jobs come first, so that the files spread no further.
+  /// Executes the plan. Links and jobs come first, so that the data can't spread any further.
   void run(ErasePlan plan) {
     var links = new FileLinks(catalog);
     plan.links().forEach(link -> links.revoke(link.id()));
@@ -47,7 +47,7 @@ record Destruction(Catalog catalog, IdSource ids) {
         this::destroy);
   }
 
-  /// @param toDestroy versions of one key
+  /// @param toDestroy versions that all have the same key
   private void destroy(List<TracedVersion> toDestroy) {
     BucketName bucket = toDestroy.getFirst().bucket();
     ObjectKey key = toDestroy.getFirst().key();
@@ -70,8 +70,8 @@ record Destruction(Catalog catalog, IdSource ids) {
     }
   }
 
-  /// Whether an older version would become the current one. It can't be hidden where a delete
-  /// marker would replace a version that stays.
+  /// Returns whether an older version would become current and should be hidden by a delete marker.
+  /// It can't be hidden if the marker would replace a version that must stay.
   private boolean wouldSurface(BucketName bucket, List<Listed> staying) {
     return !staying.isEmpty()
         && !staying.getFirst().current()
@@ -80,7 +80,7 @@ record Destruction(Catalog catalog, IdSource ids) {
             && catalog.query(new CatalogQuery.GetBucket(bucket)).settings().replaces());
   }
 
-  /// Removes the names in a scope of which only delete markers are left.
+  /// Removes the keys in a scope that have only delete markers left.
   void removeLoneMarkers(KeyScope scope) {
     each(
         new Versions(catalog)
@@ -97,7 +97,8 @@ record Destruction(Catalog catalog, IdSource ids) {
     }
   }
 
-  /// Forgets the jobs to which nothing refers. Newest first, because a job refers to earlier ones.
+  /// Deletes the job records that nothing refers to. It starts with the newest, because jobs refer
+  /// to earlier jobs.
   void forget(List<TracedJob> jobs) {
     Set<JobId> copied = SourceRecords.copiedJobs(catalog::query);
     for (JobId id :
@@ -112,7 +113,8 @@ record Destruction(Catalog catalog, IdSource ids) {
     }
   }
 
-  /// The next trace shows what has become of something that was changed or locked meanwhile.
+  /// Executes a command, ignoring failures due to a concurrent change or lock. The next trace shows
+  /// what happened to the item.
   private void unlessOvertaken(CatalogCommand<?> command) {
     Failures.tolerating(
         ErrorCode.OBJECT_LOCKED, () -> unlessMissing(() -> catalog.execute(command)));

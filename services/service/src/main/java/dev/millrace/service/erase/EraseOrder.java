@@ -6,14 +6,15 @@ import dev.millrace.records.Kind;
 import dev.millrace.wire.FeatureFormat;
 import java.util.List;
 
-/// An erasure as it was asked for. It is stored under a random id until it has ended.
+/// An erasure request. It is stored under a random id until the erasure has finished.
 ///
-/// @param storedUntilMillis what was stored under the name later, or moved there, is not meant
+/// @param storedUntilMillis the cutoff time. Anything stored in the target or moved there later
+///   isn't erased
 record EraseOrder(KeyScope target, Group upTo, List<KeyScope> except, long storedUntilMillis) {
   static final Kind<EraseOrder> KIND =
       new Kind<>("erasure", EraseOrder.class, Kind.Access.NONE).since(FeatureFormat.INDEXES);
 
-  /// Whether a name is in the target, and not excepted.
+  /// Returns whether a name is in the target and not excluded.
   boolean covers(KeyScope name) {
     return target.covers(name) && !excepts(name);
   }

@@ -7,7 +7,7 @@ import dev.millrace.content.ErasedListFile;
 import dev.millrace.net.Catalog;
 import dev.millrace.wire.seal.MasterKeys;
 
-/// What an erasure works on. It closes none of them.
+/// The dependencies of an erasure, which doesn't close any of them.
 public record EraseParts(
     Catalog catalog, ContentStore content, MasterKeys keys, IdSource ids, Clock clock) {
   ErasedListFile listFile() {

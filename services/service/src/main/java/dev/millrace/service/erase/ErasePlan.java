@@ -21,13 +21,15 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What an erasure does with the findings of a [Trace].
+/// The actions that an erasure takes on the findings of a [Trace].
 ///
-/// @param versions those that are destroyed
-/// @param locked those that would be, but for their locks
-/// @param apart those of the groups that were not asked for, and the untraced ones
-/// @param jobs those that are stopped and redacted, and forgotten when no result of them stays
-/// @param liveElsewhere the current versions of people's files outside the named scopes
+/// @param versions the versions to destroy
+/// @param locked the versions that would be destroyed if they weren't locked
+/// @param apart the versions that are kept because they are untraced or their group wasn't
+///   requested
+/// @param jobs the jobs to stop and redact. Their records are deleted if none of their results
+///   remain
+/// @param liveElsewhere the current versions of users' files outside the named scopes
 record ErasePlan(
     List<TracedVersion> versions,
     List<TracedVersion> locked,
@@ -36,7 +38,7 @@ record ErasePlan(
     List<FileAnalysis> analyses,
     List<FileLink> links,
     Set<VersionId> liveElsewhere) {
-  /// @param named the scopes whose links end, whatever they lead to
+  /// @param named the scopes whose links are revoked, whatever they point to
   static ErasePlan of(
       Catalog catalog,
       Subject subject,
@@ -84,7 +86,8 @@ record ErasePlan(
             .collect(Collectors.toSet()));
   }
 
-  /// In an earlier state, the name may be that of a file that was moved away later.
+  /// Returns whether a scope belongs to the erasure by name. In an earlier state of the catalog,
+  /// the name may belong to a file that was later moved away.
   private static boolean isNamed(Catalog catalog, Subject subject, KeyScope scope, long millis) {
     var versions = new Versions(catalog);
     return subject.names(scope, millis)
@@ -96,7 +99,8 @@ record ErasePlan(
                 subject.derivation(file).isPresent() || !subject.names(scope, file.storedMillis()));
   }
 
-  /// Ids stay ahead after a clock was. The date of the result then stands for that of the job.
+  /// Returns when an analysis started. Time-ordered ids stay in the future after a clock was ahead,
+  /// in which case the result's date is used instead of the job id's.
   private static long startMillis(Catalog catalog, FileAnalysis analysis, long nowMillis) {
     long millis = IdSource.millis(analysis.job().value());
     return millis <= nowMillis
@@ -114,7 +118,8 @@ record ErasePlan(
     return new ErasePlan(all, List.of(), apart, jobs, analyses, links, liveElsewhere);
   }
 
-  /// A link to a name ends when the last version of that name is among these.
+  /// Returns the links to these versions. A link to a name is included if the latest version of
+  /// that name is among them.
   private static Stream<FileLink> linksTo(Catalog catalog, List<TracedVersion> versions) {
     Set<VersionId> ids = versions.stream().map(TracedVersion::id).collect(Collectors.toSet());
     return new FileLinks(catalog)
@@ -137,7 +142,7 @@ record ErasePlan(
                     .isPresent());
   }
 
-  /// All that is destroyed.
+  /// Lists everything that the plan destroys.
   List<Item> items() {
     List<Item> items = new ArrayList<>(items(versions));
     jobs.forEach(job ->

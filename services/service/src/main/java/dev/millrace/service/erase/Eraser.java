@@ -29,20 +29,20 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries out one stored [EraseOrder]. Before a version is destroyed, it is stored as a
-/// [TracedVersion], and is in the [ErasedList] both in the catalog and in the volumes. So the
-/// erasure can go on after a crash, and no restore undoes it. Several processes may carry out the
-/// same order at once. Not thread-safe.
+/// Executes one stored [EraseOrder]. Before a version is destroyed, it is saved as a
+/// [TracedVersion] and added to the [ErasedList], both in the catalog and in the volumes. The
+/// erasure can therefore resume after a crash, and a restore can't undo it. Several processes may
+/// execute the same order concurrently. Not thread-safe.
 final class Eraser {
   private static final Logger LOG = LoggerFactory.getLogger(Eraser.class);
 
-  /// The findings of one erasure are in memory.
+  /// Limits the size of one erasure, whose findings are held in memory.
   static final int MAX_VERSIONS = 50_000;
 
-  /// A further round is needed only when the files were used during the one before.
+  /// Another round is needed only if the files were used during the previous round.
   private static final int MAX_ROUNDS = 8;
 
-  /// This many records with the longest names fit into one command.
+  /// The number of records that fit into one command even if they have the longest possible names.
   private static final int COMMAND_RECORDS = 250;
 
   /// The result of one search.
@@ -72,7 +72,7 @@ final class Eraser {
     this.keyPrefix = Marks.name(order.target()) + "/";
   }
 
-  /// Finds what is left to do, and changes nothing.
+  /// Finds what remains to be erased, without changing anything.
   Round search() {
     List<TracedVersion> earlier =
         records.stream(TracedVersion.KIND, keyPrefix).map(Row::value).toList();
@@ -121,10 +121,12 @@ final class Eraser {
         uploads);
   }
 
-  /// Destroys until a search finds nothing more, and then deletes the order.
+  /// Alternates between destroying and searching until nothing more is found, and then deletes the
+  /// order.
   ///
-  /// @param id of the order's record
-  /// @param cancel stops the tasks of a job. Without that, the catalog only refuses their results
+  /// @param id the id of the order's record
+  /// @param cancel stops a job's tasks. Otherwise they keep running, and the catalog merely rejects
+  ///   their results
   /// @return the last search
   Round finish(String id, Round first, Consumer<JobId> cancel) {
     var destruction = new Destruction(parts.catalog(), parts.ids());
@@ -162,7 +164,7 @@ final class Eraser {
 
   private void remember(Round round) {
     store(round);
-    // A former name may have a later mark already.
+    // A former name may already have a later mark.
     ErasureMarks.of(parts, round).since(ErasedList.read(parts.catalog())).addTo(parts.catalog());
     parts.listFile().update();
   }

@@ -10,7 +10,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// The [Marks] by which a restore repeats one round of an erasure, and spares what it has spared.
+/// Builds the [Marks] that let a restore repeat one round of an erasure, sparing the same items
+/// that the round spared.
 final class ErasureMarks {
   private final Map<Id128, Long> marks = new HashMap<>();
   private final EraseOrder order;
@@ -30,7 +31,8 @@ final class ErasureMarks {
     marks.put(mark, order.storedUntilMillis());
   }
 
-  /// In an earlier state the files have their former names, and other files have theirs.
+  /// Marks names and versions. In an earlier state of the catalog, the erased files have their
+  /// former names, and other files may have the target's names.
   private void ofNames(FormerNames former, Findings findings) {
     former.formerNames().forEach((name, millis) -> marks.put(Marks.name(name), millis));
     mark(Marks.name(order.target()));

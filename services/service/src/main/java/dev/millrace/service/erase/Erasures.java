@@ -50,12 +50,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Answers [EraseOperations]. A search can outlast any request, so each runs on a thread of its
-/// own, and its caller asks again. Thread-safe. See decision 90.
+/// Implements [EraseOperations]. A search can take longer than a request, so each erasure runs on
+/// its own thread while the caller polls with a ticket. Thread-safe. See decision 90.
 public final class Erasures implements AutoCloseable {
   private static final Duration STOPPING_POLL = Duration.ofMillis(100);
 
-  /// The runs of a cancelled job have five seconds to exit. This many polls take twice as long.
+  /// A cancelled job's runs have five seconds to exit. This number of polls covers twice that time.
   private static final int STOPPING_POLLS = 100;
 
   private static final Duration ANSWER_WITHIN = Duration.ofSeconds(3);
@@ -66,7 +66,8 @@ public final class Erasures implements AutoCloseable {
   /// Beyond this many tickets, finished erasures that no caller has fetched are dropped.
   private static final int MAX_TICKETS = 8;
 
-  /// The leading master tells the nodes every five seconds which parts to cache.
+  /// How long to wait for caches to be cleared. The leader tells the nodes every five seconds which
+  /// parts to cache.
   private static final int CACHE_WAIT_SECONDS = 15;
 
   private final EraseParts parts;
@@ -77,7 +78,7 @@ public final class Erasures implements AutoCloseable {
   private final Semaphore running = new Semaphore(MAX_RUNNING, true);
   private final Map<String, Future<Erasure>> byTicket = new ConcurrentHashMap<>();
 
-  /// @param jobs gives access to all jobs, without a check of rights
+  /// @param jobs gives access to all jobs, without permission checks
   public Erasures(EraseParts parts, Audit audit, Supplier<Jobs> jobs, SharedReads shared) {
     this.parts = parts;
     this.audit = audit;
@@ -89,7 +90,7 @@ public final class Erasures implements AutoCloseable {
     return List.of(EraseOrder.KIND, TracedVersion.KIND);
   }
 
-  /// Whether an erasure has begun and not ended.
+  /// Returns whether any erasure has started but not finished.
   public static boolean anyPending(Records records) {
     return records.any(EraseOrder.KIND, "");
   }
@@ -222,7 +223,8 @@ public final class Erasures implements AutoCloseable {
             && untraced.isEmpty());
   }
 
-  /// A folder that is being moved has files under both names. Other moves wait for the erasure.
+  /// Fails if a move involves the target, because a folder that is being moved has files under both
+  /// names. Other moves wait for the erasure.
   private void requireNoMove(KeyScope target) {
     if (Moves.pending(new Records(parts.catalog())).stream()
         .flatMap(rename -> Stream.of(rename.from(), rename.to()))
@@ -234,7 +236,8 @@ public final class Erasures implements AutoCloseable {
     }
   }
 
-  /// Whether an order is meant for backups when the store has nothing left.
+  /// Returns whether an order should still be applied to backups although the store has nothing
+  /// left to erase.
   private boolean reachesBackups(EraseOrder order) {
     return switch (order.upTo()) {
       case OWN -> false;
@@ -259,8 +262,8 @@ public final class Erasures implements AutoCloseable {
         Text.printable(target.toString()) + ": nothing is stored under this name" + why);
   }
 
-  /// Cancels a job, and waits for its runs. They store their logs when they have stopped, and the
-  /// next search must find these.
+  /// Cancels a job and waits for its runs to stop. They store their logs after stopping, and the
+  /// next search must find those logs.
   private void cancel(JobId id) {
     var _ =
         unlessMissing(() -> {
@@ -295,7 +298,7 @@ public final class Erasures implements AutoCloseable {
     return cached(destroyed);
   }
 
-  /// Stops the running erasures. [PendingErasures] finishes them.
+  /// Stops the running erasures. [PendingErasures] finishes them later.
   @Override
   public void close() {
     threads.shutdownNow();

@@ -8,16 +8,17 @@ import dev.millrace.model.catalog.SourceRecords.Source;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Decides what connects one version with the findings. Ids, shared chunks and the inputs of jobs
-/// are proof. Equal bytes are not, because many patients can have the same form or result. See
-/// `docs/design/access.md`.
+/// Decides whether and how a version is related to what the trace has found so far. Version ids,
+/// shared chunks and job inputs count as proof. Equal content doesn't, because many patients can
+/// have the same form or result. See `docs/design/access.md`.
 record Evidence(Findings findings, Origins origins, SameBytes sameBytes) {
   /// Shorter results, such as a count, are often equal by chance.
   private static final int DISTINCTIVE_RESULT_BYTES = 64;
 
-  /// Returns what the records prove of a version, which may be gone. The reason describes it.
+  /// Returns the derivation that the records prove for a version, which may no longer exist. The
+  /// derivation's reason describes the version.
   ///
-  /// @param key gives the one under which it was stored
+  /// @param key supplies the key under which the version was originally stored
   Optional<Derivation> proven(Source source, Supplier<String> key) {
     return findings.isSpared(source.version())
         ? Optional.empty()
@@ -33,14 +34,14 @@ record Evidence(Findings findings, Origins origins, SameBytes sameBytes) {
         .map(it -> it.because("a result made from " + it.reason()));
   }
 
-  /// Whether a version is the copy that Millrace has made of a local file.
+  /// Returns whether a version is Millrace's own copy of a local file.
   static boolean isLocalCopy(BucketName bucket, Source version) {
     return version.producer().isEmpty()
         && (bucket.equals(BucketName.INPUTS) || bucket.equals(BucketName.PROGRAMS));
   }
 
-  /// Returns the derivation of a local file, with the name of the equal version as the reason. Its
-  /// bytes are enough, because its original is outside the store.
+  /// Returns the derivation of a local file, with the name of the equal version as the reason.
+  /// Equal content is sufficient here, because the original is outside the store.
   Optional<Derivation> asLocal(Source file) {
     return asLocal(sameBytes.as(file.content()));
   }
@@ -49,13 +50,14 @@ record Evidence(Findings findings, Origins origins, SameBytes sameBytes) {
     return equal.filter(this::isDistinctive).map(other -> other.derivationTo(""));
   }
 
-  /// Returns why a version that exists may belong to the files.
+  /// Returns the reason to suspect that an existing version belongs to the erased files.
   Optional<Derivation> suspected(StoredVersion version) {
     return suspected(Source.of(version), sameBytes.as(version), true);
   }
 
-  /// Returns why a version that was read may have belonged to the files. No one can look at one
-  /// that is gone, so what was made from it is only named.
+  /// Returns the reason to suspect that a source version belonged to the erased files. Nobody can
+  /// inspect a version that no longer exists, so anything derived from it is only reported, not
+  /// destroyed.
   Optional<Derivation> suspected(Source source) {
     return findings.isSpared(source.version()) || source.content().sizeBytes() == 0
         ? Optional.empty()
@@ -79,8 +81,9 @@ record Evidence(Findings findings, Origins origins, SameBytes sameBytes) {
         .map(it -> it.atBest(derived ? Closeness.UNTRACED : Closeness.POSSIBLE));
   }
 
-  /// A result's own inputs decide. Doubt remains where it is unknown which output of its job it is,
-  /// and where a traced upload may have been a download of it.
+  /// Returns the suspicion about a job result, which is normally classified by its own inputs.
+  /// Doubt remains if it is unknown which of the job's outputs it is, or if a traced upload may
+  /// have been a downloaded copy of it.
   private Optional<Derivation> ofResult(
       Source result, Optional<TracedVersion> equal, boolean exists) {
     JobId job = result.producer().orElseThrow();

@@ -21,10 +21,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// What a [Trace] has found so far. A finding only ever moves to a closer group, so the trace comes
-/// to an end. Not thread-safe.
+/// Everything that a [Trace] has found so far. A finding can only move to a closer group, which
+/// guarantees that the trace terminates. Not thread-safe.
 final class Findings {
-  /// What a version has in common with its copies, and not with an equal output for another input.
+  /// Identifies a job output. A version shares this identity with its copies, but not with an equal
+  /// output for a different input.
   private record Made(ContentTag content, Optional<JobId> producer, Optional<Integer> mark) {
     static Made of(Source source) {
       return new Made(source.content(), source.producer(), source.mark());
@@ -40,7 +41,7 @@ final class Findings {
   /// The locks of the versions that exist.
   private final Map<VersionId, ObjectLock> locks = new HashMap<>();
 
-  /// The derivations of versions that are known only by their ids, and may be gone.
+  /// The derivations of versions that are known only by id, and may no longer exist.
   private final Map<VersionId, Derivation> expected = new HashMap<>();
 
   private final Map<ContentTag, Derivation> goneContents = new HashMap<>();
@@ -49,11 +50,11 @@ final class Findings {
   private final Map<Made, TracedVersion> outputs = new HashMap<>();
   private final Map<VersionId, KeyScope> spared = new HashMap<>();
 
-  /// The jobs, by the family of the ids of their versions.
+  /// The traced jobs, keyed by the id family of the versions that they write.
   private final Map<Id128, TracedJob> jobs = new LinkedHashMap<>();
 
-  /// The producers and contents of the versions outside the buckets of Millrace that exist, spared
-  /// or not.
+  /// The producers and contents of the found versions, including spared ones, that exist outside
+  /// the system buckets.
   private final Set<Made> present = new HashSet<>();
 
   private boolean changed;
@@ -62,7 +63,8 @@ final class Findings {
     this.mostVersions = mostVersions;
   }
 
-  /// Whether something was found since the last call that may lead to further versions.
+  /// Returns whether anything that could lead to more versions was found since the last call, and
+  /// resets the flag.
   boolean takeChange() {
     boolean was = changed;
     changed = false;
@@ -70,7 +72,7 @@ final class Findings {
   }
 
   void add(TracedVersion version) {
-    // It may have been moved since an earlier erasure has found it.
+    // The version may have been moved since an earlier erasure found it.
     versions.merge(version.id(), version, (old, found) -> found.with(closer(old, found).lead()));
     TracedVersion before = byStorage.get(version.storage());
     changed |= !byStorage.merge(version.storage(), version, Findings::closer).equals(before);
@@ -121,7 +123,7 @@ final class Findings {
     return present.contains(Made.of(source));
   }
 
-  /// A traced output with the same bytes, that the same job has made for the same input.
+  /// Returns a traced output with the same content that the same job produced for the same input.
   Optional<TracedVersion> sameOutput(Source source) {
     return Optional.ofNullable(outputs.get(Made.of(source)));
   }
@@ -139,7 +141,8 @@ final class Findings {
     }
   }
 
-  /// Expects a version, and its copies by reference.
+  /// Records the derivation of a version that may not have been found yet, and of the copies that
+  /// share its chunks.
   void expect(Source version, Derivation derivation) {
     expect(version.version(), derivation);
     if (!isSpared(version.version())) {
@@ -158,16 +161,16 @@ final class Findings {
     return closer;
   }
 
-  /// Returns the derivation of a version with the same [StoredBytes]. The reason describes that
-  /// one.
+  /// Returns the derivation of another version with the same [StoredBytes]. The reason describes
+  /// that other version.
   Optional<Derivation> sharing(Source version) {
     return StoredBytes.of(version).map(byBytes::get);
   }
 
-  /// Notes the content of a version that may be gone, and whose copies may then be told by nothing
-  /// else.
+  /// Records the content of a version that may no longer exist, in which case only the content can
+  /// identify its copies.
   ///
-  /// @return whether no scan has looked for it yet
+  /// @return true if no scan has looked for this content yet
   boolean expectContent(Source source, Derivation own) {
     ContentTag content = source.content();
     if (content.sizeBytes() == 0 || withContent(content).filter(it -> !it.untraced()).isPresent()) {
@@ -218,7 +221,8 @@ final class Findings {
     return Optional.ofNullable(gone.get(Made.of(result)));
   }
 
-  /// The versions up to a group that only records name, and that a backup may still have.
+  /// Returns the versions, up to a group, that are now only mentioned in records but may still
+  /// exist in a backup.
   Stream<VersionId> gone(Group upTo) {
     return expected.entrySet().stream()
         .filter(it -> it.getValue().group().within(upTo) && !has(it.getKey()))

@@ -36,9 +36,10 @@ import java.util.stream.Stream;
 /// time of the first move. The other two are [#foreign]: v2 merely used the same path, and v3 was
 /// moved out. A version that is moved into `ann/` after the cutoff time is foreign too.
 final class FormerNames {
-  /// A move that has brought some versions nearer to the target.
+  /// A move that brought some versions closer to the target.
   ///
-  /// @param whole whether its whole history went on to the target. `mv` takes only one version
+  /// @param whole whether the file's whole history continued to the target. `mv` moves only one
+  ///   version
   private record Hop(FormerName move, Set<VersionId> ids, boolean whole) {}
 
   private final Catalog catalog;
@@ -47,22 +48,24 @@ final class FormerNames {
   /// The versions that were moved to the target, or within it, and are not foreign.
   private final Set<VersionId> own = new HashSet<>();
 
-  /// The versions that have left the target or a former name of its files, or have come too late.
+  /// Versions that must not be erased: they were moved out of the target or one of its former
+  /// paths, or moved in after the cutoff.
   private final Set<VersionId> foreign = new HashSet<>();
 
-  /// The sources of `mv` that gave a file in the target a name outside.
+  /// The source versions of `mv` commands that renamed a file from inside the target to outside it.
   private final Set<VersionId> renamedAway = new HashSet<>();
 
-  /// When another file last left each name in the target.
+  /// Maps each name in the target to the last time that a foreign file was moved away from it.
   private final Map<KeyScope, Long> vacatedMillis = new HashMap<>();
 
-  /// When the history of a file in the target last left each of its former names.
+  /// Maps each former name of a file in the target to the last time that the file's history was
+  /// moved away from it.
   private final Map<KeyScope, Long> formerMillis = new HashMap<>();
 
   private final Set<KeyScope> lateNames = new HashSet<>();
 
-  /// @param inside whether a name is in the target, and not excepted
-  /// @param untilMillis what is moved into the target later does not belong to it
+  /// @param inside tests whether a name is in the target and not excluded
+  /// @param untilMillis the cutoff time. Anything moved into the target later doesn't belong to it
   FormerNames(Catalog catalog, KeyScope target, Predicate<KeyScope> inside, long untilMillis) {
     this.catalog = catalog;
     List<FormerName> moves = touching(target);
@@ -104,7 +107,7 @@ final class FormerNames {
         .toList();
   }
 
-  /// The versions that a move has put under its new name.
+  /// Returns the versions that a move placed under the new name.
   static List<VersionId> brought(FormerName move) {
     return move.copy().map(List::of).orElse(move.versions());
   }
@@ -139,12 +142,12 @@ final class FormerNames {
         .filter(it -> it.to().equals(name) && it.sequence() < sequence);
   }
 
-  /// The name under which a version was stored, from any that it has had.
+  /// Returns the name under which a version was originally stored, given any name that it has had.
   static KeyScope first(Catalog catalog, KeyScope name, VersionId id) {
     return upTo(catalog, name, id).getLast();
   }
 
-  /// This name of a version, and then its earlier ones.
+  /// Returns the given name of a version followed by its earlier names, newest first.
   static List<KeyScope> upTo(Catalog catalog, KeyScope name, VersionId id) {
     List<KeyScope> names = new ArrayList<>(List.of(name));
     for (long sequence = Long.MAX_VALUE; ; ) {
@@ -160,7 +163,7 @@ final class FormerNames {
     }
   }
 
-  /// The present name of the file that had a name at a time.
+  /// Returns the current name of the file that had the given name at the given time.
   static KeyScope present(Catalog catalog, KeyScope name, long millis) {
     return FormerName.leaving(catalog::query, name)
         .filter(move -> move.whole() && move.timeMillis() >= millis)
@@ -169,7 +172,7 @@ final class FormerNames {
         .orElse(name);
   }
 
-  /// The present name of what a move has brought.
+  /// Returns the current name of the file that a move placed.
   static KeyScope present(Catalog catalog, FormerName move) {
     var key = new ObjectKey(move.to().path());
     var newest = new ObjectRef(move.to().bucket(), key, Optional.of(brought(move).getFirst()));
@@ -196,12 +199,13 @@ final class FormerNames {
     return renamedAway;
   }
 
-  /// The former names, each with the time until which it was that of a file in the target.
+  /// Maps each former name to the time until which it belonged to a file that is now in the target.
   Map<KeyScope, Long> formerNames() {
     return formerMillis;
   }
 
-  /// Whether the file that had a name at a time may have been moved to the target, or away from it.
+  /// Returns whether the file that had a name at the given time may since have been moved into or
+  /// out of the target.
   boolean movedSince(KeyScope name, long millis) {
     return Stream.of(vacatedMillis, formerMillis)
         .anyMatch(times -> times.getOrDefault(name, Long.MIN_VALUE) >= millis);

@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// One pass over all jobs, which adds those that have read a traced version.
+/// Makes one pass over all jobs, and adds those that read a traced version to the findings.
 record JobTrace(Catalog catalog, Subject subject, Findings findings, Evidence evidence) {
   /// Visits the jobs oldest first, so that one pass follows a chain of any length.
   void run() {
@@ -54,20 +54,21 @@ record JobTrace(Catalog catalog, Subject subject, Findings findings, Evidence ev
     }
   }
 
-  /// What one job has read.
+  /// Traces the inputs of one job.
   private final class Inputs {
     private final Job job;
     private final Set<String> names;
     private final Set<ContentTag> unscanned;
 
-    /// A job from before format 9 lacks those that were gone at the upgrade.
+    /// The source records of the job's inputs. A job from before format 9 has none for inputs that
+    /// were already deleted at the upgrade.
     private final Map<VersionId, Source> sources = new HashMap<>();
 
-    /// The table of `--rows`. It stands for each input.
+    /// The table of a `--rows` job, which is traced in place of the individual inputs.
     private Optional<ObjectRef> table = Optional.empty();
 
-    /// @param names of the named files, without their folders
-    /// @param unscanned the contents for which only the next scan of the versions will look
+    /// @param names the base names of the files being erased
+    /// @param unscanned the contents that no version scan has looked for yet
     Inputs(Job job, Set<String> names, Set<ContentTag> unscanned) {
       this.unscanned = unscanned;
       this.job = job;
@@ -78,7 +79,8 @@ record JobTrace(Catalog catalog, Subject subject, Findings findings, Evidence ev
             SourceRecords.decode(record.value())
                 .forEach(source -> sources.put(source.version(), source));
           });
-      // The API lets a row have a real file as its input, and no note may hide that.
+      // The API allows a row's input to be a real file, and a recorded table must not hide such a
+      // file.
       if (!job.spec().inputs().stream().allMatch(it -> ProgramFiles.isRow(it.bucket(), it.key()))) {
         table = Optional.empty();
       }
@@ -102,7 +104,7 @@ record JobTrace(Catalog catalog, Subject subject, Findings findings, Evidence ev
       List<Optional<Derivation>> further = new ArrayList<>();
       for (ObjectRef ref : SourceRecords.furtherFiles(spec.program())) {
         Optional<Derivation> derivation = derivation(ref);
-        // A shipped script or an environment does not make a result one of other files.
+        // A shipped script or an environment isn't data, so it doesn't make the result mixed.
         boolean software =
             ref.bucket().equals(BucketName.PROGRAMS)
                 || spec.program().runsScript()
@@ -146,7 +148,7 @@ record JobTrace(Catalog catalog, Subject subject, Findings findings, Evidence ev
       return outputs;
     }
 
-    /// The derivation's reason is the name of the input.
+    /// Returns the derivation of one input, with the input's name as the reason.
     private Optional<Derivation> derivation(ObjectRef input) {
       VersionId id = input.version().orElse(VersionId.NULL);
       KeyScope name = KeyScope.of(input.bucket(), input.key());
@@ -175,8 +177,8 @@ record JobTrace(Catalog catalog, Subject subject, Findings findings, Evidence ev
           .map(derivation -> derivation.because(name.toString()));
     }
 
-    /// Whether a named input is gone, and its bytes may be those of another file. A rename by S3 in
-    /// a bucket without versions leaves no other sign.
+    /// Returns whether a named input no longer exists and its content may now belong to another
+    /// file. An S3 rename in an unversioned bucket leaves no other evidence.
     private boolean mayBeRenamed(Source source, KeyScope name) {
       if (findings.expectContent(source, Subject.NAMED.because("a former version of " + name))) {
         unscanned.add(source.content());
@@ -185,7 +187,7 @@ record JobTrace(Catalog catalog, Subject subject, Findings findings, Evidence ev
           && (unscanned.contains(source.content()) || findings.hasTwin(source));
     }
 
-    /// Traces an input that the scan of the versions can't have seen.
+    /// Traces an input that no longer exists, and that the version scan therefore can't have seen.
     private Optional<Derivation> ofGone(ObjectRef input, Optional<Source> source) {
       if (source.isEmpty()) {
         return byName(input);
@@ -198,8 +200,7 @@ record JobTrace(Catalog catalog, Subject subject, Findings findings, Evidence ev
       return suspected.isPresent() && isGone(input) ? suspected : Optional.empty();
     }
 
-    /// Traces an expired local input by its name, because release 0.2 has kept nothing but its
-    /// path.
+    /// Traces an expired local input by its name, because release 0.2 recorded only its path.
     private Optional<Derivation> byName(ObjectRef input) {
       return input.bucket().equals(BucketName.INPUTS)
               && names.contains(KeyPaths.name(input.key().value()))

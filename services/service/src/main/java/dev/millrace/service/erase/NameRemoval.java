@@ -18,12 +18,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 
-/// Removes the names of erased files from the records that follow changes. Thread-safe.
+/// Removes the names of erased files from move records, change feeds and rule records. Thread-safe.
 record NameRemoval(Catalog catalog, IdSource ids) {
-  /// This many moves with the longest names fit into one command.
+  /// The number of moves that fit into one command even if they have the longest possible names.
   private static final int COMMAND_MOVES = 100;
 
-  /// Forgets the names within the scopes that have no version left.
+  /// Removes the names within the scopes that have no versions left.
   void run(Set<KeyScope> scopes) {
     var versions = new Versions(catalog);
     forgetMoves(scopes);
@@ -37,7 +37,8 @@ record NameRemoval(Catalog catalog, IdSource ids) {
     }
   }
 
-  /// The oldest go first, so that the rest can still be found after a crash.
+  /// Deletes move records, oldest first, so that the remaining ones can still be found after a
+  /// crash.
   private void forgetMoves(Set<KeyScope> scopes) {
     scopes.stream()
         .filter(scope -> scope.withAncestors().stream().skip(1).noneMatch(scopes::contains))

@@ -7,8 +7,8 @@ import dev.millrace.model.catalog.FormerName;
 import java.util.List;
 import java.util.Optional;
 
-/// The files that an [EraseOrder] means, across their names. What was moved away from its target is
-/// another file.
+/// The files that an [EraseOrder] refers to, under their current and former names. A file that was
+/// moved out of the target doesn't count.
 record NamedFiles(EraseOrder order, FormerNames former, RenamedAway renamedAway)
     implements Subject {
   @Override
@@ -28,7 +28,8 @@ record NamedFiles(EraseOrder order, FormerNames former, RenamedAway renamedAway)
         : Optional.empty();
   }
 
-  /// A version that was gone before a move is in no record, and may be that of any earlier file.
+  /// A version that was deleted before a move appears in no move record, and may belong to any
+  /// earlier file with that name.
   @Override
   public Optional<Closeness> ofEarlier(VersionId id, KeyScope name, long millis) {
     if (former.foreign().contains(id) || renamedAway.derivation(id).isPresent()) {

@@ -14,14 +14,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Finds the results whose copies name no job, because their bytes were written again. It follows
-/// any chain of whole copies, and holds nothing for those of uploads. Not thread-safe.
+/// Maps copies back to the job results that they were made from. A copy whose data was rewritten
+/// doesn't record a producing job itself. This class follows chains of complete copies of any
+/// length, and stores nothing for copies of uploads. Not thread-safe.
 final class Origins {
   private final Map<VersionId, Source> byCopy = new HashMap<>();
   private final Map<StoredBytes, Source> byBytes = new HashMap<>();
   private final Set<VersionId> copied = new HashSet<>();
 
-  /// The copied results that exist. They have the marks that older records lack.
+  /// The copied results that still exist. They carry the marks that older source records lack.
   private final Map<VersionId, Source> existing = new HashMap<>();
 
   /// The contents of the copies that may come from a result, or from parts of files.
@@ -72,7 +73,8 @@ final class Origins {
     StoredBytes.of(copy).ifPresent(bytes -> byBytes.put(bytes, result));
   }
 
-  /// Returns the result that a version is, or of which it is a whole copy.
+  /// Returns the version itself if it is a job result, or else the result of which it is a complete
+  /// copy.
   Optional<Source> result(Source version) {
     return Optional.of(version)
         .filter(it -> it.producer().isPresent())
@@ -81,19 +83,20 @@ final class Origins {
         .map(it -> existing.getOrDefault(it.version(), it));
   }
 
-  /// Returns the job that made a version, or its original.
+  /// Returns the job that produced a version or the version's original.
   Optional<JobId> producer(TracedVersion version) {
     return version
         .producer()
         .or(() -> Optional.ofNullable(byCopy.get(version.id())).flatMap(Source::producer));
   }
 
-  /// Whether a result that has such a copy still exists.
+  /// Returns whether a copied result still exists.
   boolean exists(Source result) {
     return existing.containsKey(result.version());
   }
 
-  /// Whether what looks like an upload may be such a copy, with a link missing from its chain.
+  /// Returns whether an apparent upload with this content may really be a copy whose chain has a
+  /// missing link.
   boolean mayBeDerived(ContentTag content) {
     return derived.contains(content);
   }

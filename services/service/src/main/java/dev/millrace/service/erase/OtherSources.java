@@ -22,11 +22,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds what can give erased data back, although it is not a version that comes from the named
-/// files.
+/// Finds places from which erased data could be recovered, although they aren't versions derived
+/// from the named files.
 record OtherSources(Catalog catalog, Eraser.Round round) {
-  /// The inputs from which a job has made a named file alone. A rule makes it again from them. No
-  /// erasure destroys them, because one of a folder of results would then take all recordings.
+  /// Returns the inputs that are the sole source of a named file, from which a rule could
+  /// regenerate it. They are never destroyed, because erasing a folder of results would otherwise
+  /// destroy all the recordings too.
   Stream<Item> inputs() {
     Findings findings = round.trace().findings();
     return findings.existing().stream()
@@ -73,7 +74,7 @@ record OtherSources(Catalog catalog, Eraser.Round round) {
         .flatMap(output -> byOutput.getOrDefault(output, List.of()).stream());
   }
 
-  /// The mixed results that the store has lost, and that a backup may have.
+  /// Returns the mixed results that are no longer in the store but may still be in a backup.
   Stream<Item> mixedInSnapshots() {
     Set<JobId> present =
         round.trace().findings().existing().stream()

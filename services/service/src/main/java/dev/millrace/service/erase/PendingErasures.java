@@ -8,15 +8,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Finishes the erasures whose process has ended, and keeps the list of erased files in the
-/// volumes. One thread must call [#step] regularly. Without work it parses no JSON.
+/// Finishes erasures whose process has stopped, and keeps the list of erased files in the volumes
+/// up to date. One thread must call [#step] regularly. A step with no work parses no JSON.
 public final class PendingErasures {
-  /// How long an erasure is left to the gateway that has begun it.
+  /// How long to leave an erasure to the gateway that started it.
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final EraseParts parts;
 
-  /// When each order is taken over. Those of the first step are at once.
+  /// The time at which to take over each order. Orders found in the first step are taken over
+  /// immediately.
   private final Map<String, Long> dueNanos = new HashMap<>();
 
   private boolean first = true;

@@ -9,16 +9,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Says what an erasure can't remove, and until when it stays.
+/// Lists the data that an erasure can't remove, and how long it will remain.
 final class Remains {
-  /// The copies of the catalog reach back seven days, and are renewed and removed once a day.
+  /// Catalog snapshots go back seven days, and are created and removed once a day.
   private static final Duration CATALOG_COPIES = Duration.ofDays(10);
 
-  /// This time is longer than a reader in parts keeps a version, plus the grace of the collector of
-  /// garbage.
+  /// Longer than the time for which a reader that reads in parts pins a version, plus the garbage
+  /// collector's grace period.
   private static final Duration CHUNKS = Duration.ofMinutes(15);
 
-  /// Two periods, and one for cancelled commands to end.
+  /// Two cleanup periods, plus one for cancelled commands to exit.
   private static final Duration WORKER_COPIES = Limits.WORKER_COPIES_PERIOD.multipliedBy(3);
 
   private Remains() {}

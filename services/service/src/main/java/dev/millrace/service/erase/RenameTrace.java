@@ -32,10 +32,10 @@ final class RenameTrace {
   private final Subject subject;
   private final Findings findings;
 
-  /// The versions that named files had under other names.
+  /// The versions that the named files had under other names.
   private final Set<VersionId> renamed = new HashSet<>();
 
-  /// Earlier versions that the last run has found.
+  /// The earlier versions found by the last run.
   private final Set<VersionId> earlier = new HashSet<>();
 
   RenameTrace(Versions versions, Subject subject, Findings findings) {
@@ -44,8 +44,8 @@ final class RenameTrace {
     this.findings = findings;
   }
 
-  /// The guess, from the times of a version, of a copy under another name, and of its delete
-  /// marker.
+  /// Guesses whether a copy was a rename, from the times of the source version, the copy and the
+  /// source's delete marker.
   static boolean isRename(long sourceMillis, long copyMillis, long markerMillis) {
     return sourceMillis <= copyMillis
         && copyMillis <= markerMillis
@@ -71,7 +71,8 @@ final class RenameTrace {
     groups.forEach(this::confirmEarlier);
   }
 
-  /// The source of a copy that is gone may have become another file, like an earlier version.
+  /// Follows a recorded rename. If the copy no longer exists, its source is treated like an earlier
+  /// version, because it may have become another file.
   private void follow(FormerName move, Map<VersionId, TracedVersion> existing) {
     VersionId copy = move.copy().orElseThrow();
     VersionId source = move.versions().getFirst();
@@ -93,7 +94,8 @@ final class RenameTrace {
     }
   }
 
-  /// The history of a file that is listed apart stays apart too.
+  /// Adds the versions that precede the source of a rename. If the file is only listed and not
+  /// destroyed, the same applies to its history.
   private void followBack(TracedVersion source, Derivation derivation, KeyScope nextName) {
     List<VersionId> ids =
         expect(
@@ -105,8 +107,9 @@ final class RenameTrace {
     }
   }
 
-  /// One name can serve for many files in turn. An earlier version that is current somewhere else
-  /// was such a file, and stays among the possible ones.
+  /// Confirms that earlier versions belong to the erased file. Several files can use one name in
+  /// turn, so an earlier version that is current somewhere else was a different file, and remains
+  /// only a possible match.
   private void confirmEarlier(List<TracedVersion> copies) {
     for (TracedVersion version : copies) {
       if (earlier.remove(version.id()) && copies.stream().noneMatch(this::isCurrent)) {
@@ -155,7 +158,8 @@ final class RenameTrace {
     return history.stream().dropWhile(it -> !it.version().equals(version.id())).skip(1);
   }
 
-  /// Beyond a delete marker the name belonged to another file.
+  /// Adds versions as possible matches up to the next delete marker, beyond which the name belonged
+  /// to another file.
   private List<VersionId> expect(Stream<Listed> history, String reason) {
     List<VersionId> ids = history.takeWhile(it -> !it.deleteMarker()).map(Listed::version).toList();
     ids.forEach(id -> findings.expect(id, new Derivation(Closeness.POSSIBLE, reason)));

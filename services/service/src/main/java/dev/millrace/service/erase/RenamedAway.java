@@ -16,11 +16,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The deleted versions in the target of an erasure that are the history of a live file elsewhere.
-/// `mv`, S3 clients and release 0.3 rename a file by copying and deleting it, and so leave these
-/// under a name that the next file can take. Not thread-safe.
+/// Finds deleted versions in an erasure's target that are really the history of a live file
+/// elsewhere. `mv`, S3 clients and release 0.3 rename a file by copying and deleting it, which
+/// leaves its old versions under a name that another file can then take. Not thread-safe.
 final class RenamedAway {
-  /// A delete marker, and the versions between it and the one before, newest first.
+  /// A delete marker and the versions between it and the previous marker, newest first.
   private record Deletion(long millis, List<Listed> versions) {}
 
   private record Copy(KeyScope name, VersionId id, long millis) {}
@@ -32,10 +32,10 @@ final class RenamedAway {
   private final Map<VersionId, Derivation> derivations = new HashMap<>();
   private final Map<VersionId, KeyScope> liveNames = new HashMap<>();
 
-  /// Reads all versions once, if the target has a deleted one.
+  /// Scans all versions once, if the target contains a deleted version.
   ///
-  /// @param listed what earlier searches have found. What they have listed apart stays so, also
-  ///   when its live file is deleted during the erasure
+  /// @param listed the results of earlier searches. A version that they only listed is never
+  ///   destroyed later, even if its live file is deleted during the erasure
   RenamedAway(EraseParts parts, EraseOrder order, Map<VersionId, Derivation> listed) {
     this.order = order;
     this.versions = new Versions(parts.catalog());
@@ -111,7 +111,7 @@ final class RenamedAway {
         .findFirst();
   }
 
-  /// A name that is excepted comes first.
+  /// Returns the name of a live copy outside the target, preferring an excluded name.
   private Optional<KeyScope> liveName(List<Copy> copies) {
     return copies.stream()
         .filter(this::isOutside)
@@ -138,7 +138,7 @@ final class RenamedAway {
     return Optional.ofNullable(derivations.get(id));
   }
 
-  /// Whether its live file is excepted.
+  /// Returns whether the live file that this version belongs to is excluded from the erasure.
   boolean isExcepted(VersionId id) {
     return Optional.ofNullable(liveNames.get(id)).filter(order::excepts).isPresent();
   }

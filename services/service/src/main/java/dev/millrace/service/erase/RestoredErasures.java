@@ -22,11 +22,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Repeats erasures in a catalog of an earlier state, before anyone can read it. That state can
-/// have copies and results that had expired by the time of the erasure, so it is traced again. See
-/// decision 91.
+/// Reapplies erasures to a restored catalog before anyone can read it. The restored state can
+/// contain copies and results that had expired by the time of the erasure, so it is traced again.
+/// See decision 91.
 public final class RestoredErasures {
-  /// @param chosen the part of the list that is applied. Exceptions come from all of it
+  /// @param chosen the part of the list to apply. Exclusions are taken from the whole list
   private record Erased(ErasedList list, ErasedList chosen, Group upTo, MasterKeys keys)
       implements Subject {
     @Override
@@ -53,7 +53,7 @@ public final class RestoredErasures {
       return list.spares(version);
     }
 
-    /// The list has the former names.
+    /// No moves are needed, because the list already contains the former names.
     @Override
     public List<FormerName> moves() {
       return List.of();
@@ -62,7 +62,7 @@ public final class RestoredErasures {
 
   private RestoredErasures() {}
 
-  /// Whether a general record says that an erasure was under way.
+  /// Returns whether a general record shows that an erasure was in progress.
   public static boolean isUnfinished(StoredRecord record) {
     return record.kind().equals(EraseOrder.KIND.name());
   }
@@ -73,7 +73,8 @@ public final class RestoredErasures {
   public static long apply(
       Catalog restored, ErasedList list, MasterKeys keys, IdSource ids, Clock clock) {
     ErasedList known = ErasedList.read(restored);
-    // A state from the middle of an erasure has its marks, and some of its files.
+    // A catalog saved in the middle of an erasure already has its marks, but still has some of its
+    // files.
     long begunMillis =
         new Records(restored)
             .stream(EraseOrder.KIND, "")
@@ -90,7 +91,7 @@ public final class RestoredErasures {
     return destroyed;
   }
 
-  /// The names of the files of a store that [#apply] would destroy. It changes nothing.
+  /// Returns the names of the files that [#apply] would destroy, without changing anything.
   public static List<String> covered(
       Catalog catalog, ErasedList list, MasterKeys keys, Clock clock) {
     return plans(catalog, list, keys, clock)
@@ -102,7 +103,8 @@ public final class RestoredErasures {
         .toList();
   }
 
-  /// Returns a plan for the erasures that took mixed results, and then one for all.
+  /// Returns a plan for the erasures that included mixed results, followed by a plan for all
+  /// erasures.
   private static Stream<Supplier<ErasePlan>> plans(
       Catalog catalog, ErasedList list, MasterKeys keys, Clock clock) {
     return Stream.of(
@@ -113,7 +115,7 @@ public final class RestoredErasures {
   }
 
   private static ErasePlan plan(Catalog catalog, Erased subject, Clock clock) {
-    // Many erasures together have no limit, because a restore must not be refused.
+    // There is no size limit for the combined erasures, because a restore must not be refused.
     var trace = new Trace(catalog, subject.keys(), Optional.empty(), subject, Integer.MAX_VALUE);
     trace.run();
     return ErasePlan.of(
@@ -121,7 +123,8 @@ public final class RestoredErasures {
   }
 
   private static long destroy(Catalog restored, ErasePlan plan, Destruction destruction) {
-    // The erasure has spared what was locked then, so these locks were lifted in between.
+    // The original erasure spared locked versions, so these locks must have been removed before it
+    // ran.
     List<TracedVersion> unlocked =
         plan.locked().stream().filter(version -> unlock(restored, version.ref())).toList();
     destruction.run(plan.including(unlocked));

@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Finds a traced version with the same bytes as another. Most are told by their ETags. Bytes are
-/// read only when the sizes are equal and one ETag is not an MD5: first both ends, and then all.
-/// Not thread-safe.
+/// Finds a traced version that has the same content as another version. ETags decide most cases.
+/// The data is read only if the sizes are equal and one ETag isn't an MD5: first the start and the
+/// end, and then everything. Not thread-safe.
 final class SameBytes {
   private static final int MAX_DIGESTS = 100_000;
   private static final int MAX_UNREADABLE = 100;
@@ -43,7 +43,7 @@ final class SameBytes {
     this.findings = findings;
   }
 
-  /// Takes in the versions that were traced since the last call.
+  /// Indexes the versions that have been traced since the last call.
   void refresh() {
     List<TracedVersion> traced =
         content.isEmpty()
@@ -61,7 +61,7 @@ final class SameBytes {
     bySizeAndEnds.clear();
   }
 
-  /// The first files that have the size of a traced one, and could not be read.
+  /// Returns up to 100 files that have the same size as a traced file but couldn't be read.
   Set<KeyScope> unreadable() {
     return unreadable.stream()
         .filter(ref -> ref.version().flatMap(findings::derivation).isEmpty())
@@ -98,7 +98,7 @@ final class SameBytes {
         : digest(ref, own, true).flatMap(md5 -> withMd5(alike, md5)).or(() -> byEtag);
   }
 
-  /// Finds a traced version with the same bytes as one that is gone.
+  /// Finds a traced version with the same content as a version that no longer exists.
   Optional<TracedVersion> as(ContentTag gone) {
     return findings
         .withContent(gone)

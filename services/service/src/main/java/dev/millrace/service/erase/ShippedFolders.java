@@ -34,8 +34,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.zip.ZipInputStream;
 
-/// Finds the files in the ZIP archives that were shipped with commands. An archive expires before
-/// the results of its jobs, so its files are noted as its [SourceRecords]. Thread-safe.
+/// Lists the files inside the ZIP archives that were shipped with commands. An archive expires
+/// before the results of its jobs, so its files are saved as the archive's [SourceRecords].
+/// Thread-safe.
 public record ShippedFolders(Catalog catalog, ContentStore content) {
   /// Stores the missing records. Call it before shipped files expire.
   public void note() {
@@ -47,7 +48,7 @@ public record ShippedFolders(Catalog catalog, ContentStore content) {
             changes -> Failures.tolerating(ErrorCode.DISK_FULL, () -> records.change(changes)));
   }
 
-  /// Reads each shipped file that has no records, and returns those that it should have.
+  /// Reads each shipped file that has no source records yet, and returns the records that it needs.
   Stream<List<RecordChange>> unnoted(Consumer<KeyScope> unreadable) {
     var versions = new Versions(catalog);
     return versions
@@ -71,7 +72,8 @@ public record ShippedFolders(Catalog catalog, ContentStore content) {
         });
   }
 
-  /// Another kind of file has none. It reads no more than a worker would unpack.
+  /// Returns the files in an archive, or none if it isn't a ZIP file. It reads no more than a
+  /// worker would unpack.
   private List<Source> files(StoredVersion archive) {
     List<Source> files = new ArrayList<>();
     byte[] block = new byte[Limits.FRAME_BYTES];
@@ -88,7 +90,7 @@ public record ShippedFolders(Catalog catalog, ContentStore content) {
         files.add(Source.local(new ContentTag(before - leftBytes, Text.hex(md5.digest()))));
       }
     } catch (IOException | IllegalArgumentException _) {
-      // A malformed archive gives the files before its fault.
+      // For a malformed archive, return the files that precede the damage.
     }
     return files.stream().filter(file -> file.takenBytes() > 0).toList();
   }

@@ -5,8 +5,9 @@ import dev.millrace.model.ContentTag;
 import dev.millrace.model.catalog.SourceRecords.Source;
 import java.util.Optional;
 
-/// What a version shares with its copies by reference, and with no equal file. Unlike a data key,
-/// it is still known when the version is gone.
+/// Identifies stored data. A version shares this identity with copies that share its chunks, but
+/// not with a separately stored equal file. Unlike the data key, it is still known after the
+/// version has been destroyed.
 record StoredBytes(ContentTag content, ChunkId firstChunk) {
   static Optional<StoredBytes> of(Source version) {
     return version.chunk().map(chunk -> new StoredBytes(version.content(), chunk));

@@ -7,24 +7,25 @@ import dev.millrace.model.catalog.FormerName;
 import java.util.List;
 import java.util.Optional;
 
-/// What an erasure begins with.
+/// The starting point of an erasure: decides which files and versions were asked to be erased.
 interface Subject {
-  /// The derivation of a version that is meant.
+  /// The derivation of a version that was asked to be erased.
   Derivation NAMED = new Derivation(Closeness.OWN, "a version of a named file");
 
-  /// Whether something is meant that has this name at present, and was made at this time.
+  /// Returns whether the erasure covers an item that currently has this name and was created at
+  /// this time.
   boolean names(KeyScope name, long millis);
 
-  /// Returns the derivation of a version that is named, also when it is spared.
+  /// Returns the derivation of a version that the erasure names, even if the version is spared.
   Optional<Derivation> derivation(StoredVersion version);
 
-  /// Returns the group of a version that had this name at this time, if it is meant. It may be
-  /// gone.
+  /// Returns the group of a version that had this name at this time, if the erasure covers it. The
+  /// version may no longer exist.
   Optional<Closeness> ofEarlier(VersionId id, KeyScope name, long millis);
 
   /// Whether a version must be neither destroyed nor followed.
   boolean spares(StoredVersion version);
 
-  /// The recorded moves that have brought the named files to their names, newest first.
+  /// Returns the recorded moves that gave the named files their current names, newest first.
   List<FormerName> moves();
 }

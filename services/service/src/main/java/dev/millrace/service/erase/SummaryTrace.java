@@ -24,14 +24,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds the summaries that `analyse` stores above the results of its recordings: the totals in
-/// `report.json`, and `cohort.csv`. No job makes them, so they are told by the recordings that they
-/// name.
+/// Finds the summaries that `analyse` stores in the folders above its recordings' results: the
+/// totals in `report.json`, and `cohort.csv`. No job produces these files, so they are traced by
+/// the recordings that they list.
 record SummaryTrace(Versions versions, ContentStore content, Findings findings) {
   private static final String COHORT = "cohort.csv";
   private static final int MAX_BYTES = (int) (32 * ByteUnits.MIB);
 
-  /// The first cell of a row, without its quotes, and without an apostrophe that guards a formula.
+  /// Matches the first cell of a row, without its quotes or the apostrophe that escapes a formula.
   private static final Pattern FIRST_CELL =
       Pattern.compile("(?m)^\\x{FEFF}?(?:\"'?((?:[^\"]++|\"\")*+)\"|'?([^,\\r\\n]*)),");
 
@@ -57,7 +57,7 @@ record SummaryTrace(Versions versions, ContentStore content, Findings findings) 
         .forEach(summary -> examine(summary, byName));
   }
 
-  /// The present names of those that are or were in a folder.
+  /// Returns the current names of the summaries that are or were in a folder.
   private Stream<KeyScope> summariesOf(KeyScope folder) {
     Catalog catalog = versions.catalog();
     return Stream.of(Report.FILE, COHORT)
@@ -69,9 +69,9 @@ record SummaryTrace(Versions versions, ContentStore content, Findings findings) 
                     .map(it -> FormerNames.present(catalog, it))));
   }
 
-  /// A summary has the names of the time when it was stored.
+  /// Traces one summary, which lists recordings under the names that they had when it was stored.
   ///
-  /// @param traced each name that a traced report has had
+  /// @param traced every name that a traced report has had
   private void examine(StoredVersion summary, Map<String, KeyScope> traced) {
     Catalog catalog = versions.catalog();
     KeyScope first =
@@ -90,8 +90,8 @@ record SummaryTrace(Versions versions, ContentStore content, Findings findings) 
                 summary.id(), derivation.because("a summary of " + derivation.reason())));
   }
 
-  /// Returns the derivation of the version that was current when the summary was made. In a copied
-  /// folder that can be the first one after it.
+  /// Returns the derivation of the report version that was current when the summary was created. In
+  /// a copied folder, this can be the first version after the summary.
   private Optional<Derivation> ofReport(StoredVersion summary, KeyScope report) {
     return versions
         .list(report, true, Optional.empty())
@@ -100,7 +100,7 @@ record SummaryTrace(Versions versions, ContentStore content, Findings findings) 
         .flatMap(it -> findings.named(it.version()));
   }
 
-  /// Returns the recordings that a summary names. Another file with a summary's name has none.
+  /// Returns the recordings that a summary lists, or none if the file merely has a summary's name.
   private List<String> recordings(StoredVersion summary, boolean cohort) {
     try {
       byte[] bytes = new byte[(int) summary.sizeBytes()];

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Finds all that comes from the files of an erasure. It reads all versions and all jobs, again and
-/// again, until no rule finds anything new. So it needs no index, and is right for what earlier
-/// releases wrote. It changes nothing. Used once, by one thread.
+/// Finds everything derived from the files being erased. It repeatedly scans all versions and jobs
+/// until no tracing rule finds anything new. It therefore needs no index, and also works for data
+/// written by earlier releases. It changes nothing. Each instance is used once, by one thread.
 final class Trace {
   private final Catalog catalog;
   private final MasterKeys keys;
@@ -24,8 +24,8 @@ final class Trace {
   private final SameBytes sameBytes;
   private final List<KeyScope> unreadPrograms = new ArrayList<>();
 
-  /// @param content absent where no bytes can be read, as during a restore
-  /// @param mostVersions TOO_LARGE when more are found
+  /// @param content empty if file contents can't be read, as during a restore
+  /// @param mostVersions the limit above which the trace fails with `TOO_LARGE`
   Trace(
       Catalog catalog,
       MasterKeys keys,
@@ -41,7 +41,7 @@ final class Trace {
     this.sameBytes = new SameBytes(new Versions(catalog), content, findings);
   }
 
-  /// The caller may add what it knows before [#run].
+  /// Returns the findings, to which the caller may add what it already knows before [#run].
   Findings findings() {
     return findings;
   }
@@ -65,7 +65,8 @@ final class Trace {
             .toList();
     var renames = new RenameTrace(versions, subject, findings);
     do {
-      // The other rules take a source that was not found here for one that is gone.
+      // Finish scanning first, because the other rules assume that a source not found here no
+      // longer exists.
       do {
         var _ = findings.takeChange();
         sameBytes.refresh();

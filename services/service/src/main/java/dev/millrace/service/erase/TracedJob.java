@@ -10,13 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// A job that has read a file of an erasure. The reason of each derivation is the name of such a
-/// file.
+/// A job that read a file covered by an erasure. The reason in each derivation is the name of such
+/// a file.
 ///
-/// @param closest among its inputs. Its logs and its record may hold bytes of any input
-/// @param whole of all its inputs together
-/// @param outputs by their paths, for a job that gives each input an output of its own, and that
-///   has other inputs too. Otherwise empty
+/// @param closest the closest derivation among the inputs. The job's logs and record may contain
+///   data from any input
+/// @param whole the derivation of all inputs together
+/// @param outputs the derivations of the outputs by path, if the job writes one output per input
+///   and also has unrelated inputs. Otherwise empty
 /// @param byMark the same outputs, by their [Source#mark]
 record TracedJob(
     JobId id,
@@ -25,19 +26,20 @@ record TracedJob(
     Derivation whole,
     Map<String, Derivation> outputs,
     Map<Integer, Derivation> byMark) {
-  /// Returns the trace of a job that was given this one's answer.
+  /// Returns the trace of a job that reused this job's result.
   TracedJob reusedBy(Job job) {
     return new TracedJob(job.id(), job.spec().outputKey(), closest, whole, outputs, byMark);
   }
 
-  /// Whether the job itself has committed a version, so that it is not a copy.
+  /// Returns whether the job committed this version itself, as opposed to the version being a copy.
   boolean wrote(VersionId version) {
     return JobVersions.isDerived(JobVersions.answer(id), version);
   }
 
-  /// The derivation of a result. Where results differ, that of a copy without a mark can't be told.
+  /// Returns the derivation of one of the job's results. If the outputs have different derivations,
+  /// a copy without a mark can't be classified.
   ///
-  /// @param key gives the one under which it was stored
+  /// @param key supplies the key under which the version was originally stored
   Optional<Derivation> ofResult(VersionId version, Optional<Integer> mark, Supplier<String> key) {
     if (outputs.isEmpty()) {
       return Optional.of(whole);

@@ -10,11 +10,11 @@ import dev.millrace.model.VersionId;
 import dev.millrace.records.Kind;
 import java.util.Optional;
 
-/// A version that belongs to the files of an erasure, with all that is needed to follow it after it
-/// was destroyed.
+/// A version related to the files being erased, with everything needed to keep tracing from it
+/// after it has been destroyed.
 ///
-/// @param storage its [Marks#storage]
-/// @param lead how it derives from those files. Stored records have the field under this name
+/// @param storage the version's [Marks#storage]
+/// @param lead how the version derives from those files. Stored records use this field name
 record TracedVersion(
     BucketName bucket,
     ObjectKey key,
@@ -24,8 +24,8 @@ record TracedVersion(
     String storage,
     Optional<JobId> producer,
     Derivation lead) {
-  /// The key is the [Marks#name] of the erasure's target, `/`, and the id. The record of a version
-  /// that stays is kept, so that a later erasure of that target finds it.
+  /// The key is the [Marks#name] of the erasure's target, `/`, and the version id. If the version
+  /// isn't destroyed, its record is kept so that a later erasure of the same target finds it.
   static final Kind<TracedVersion> KIND =
       new Kind<>("erasure-version", TracedVersion.class, Kind.Access.NONE);
 
@@ -45,7 +45,8 @@ record TracedVersion(
     return new TracedVersion(bucket, key, id, createdMillis, content, storage, producer, other);
   }
 
-  /// A derivation of its group, whose reason ends with its name.
+  /// Returns a derivation in this version's group, whose reason is `relation` followed by this
+  /// version's name.
   Derivation derivationTo(String relation) {
     return lead.because(relation + name());
   }

@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Finds the copies of results whose inputs are unknown. They may be another person's, so no
-/// erasure destroys them. They may also come from the erased files, so it is not complete.
+/// Finds copies of results whose inputs are unknown. They may belong to another person, so an
+/// erasure never destroys them. They may also come from the erased files, so the erasure is
+/// reported as incomplete.
 final class UntracedResults {
   private static final int MAX_NAMED = 100;
 

@@ -19,12 +19,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// One pass over all versions, which adds those that the findings so far lead to.
+/// Makes one pass over all versions, and adds those that are related to the findings so far.
 record VersionScan(
     Catalog catalog, MasterKeys keys, Subject subject, Findings findings, Evidence evidence) {
   private static final Pattern OF_JOB = Pattern.compile("[0-9a-f]{32}(?=/|$)");
 
-  /// The versions of all buckets but that of the catalog's copies.
+  /// Streams the versions of all buckets, except for the bucket that holds the catalog's snapshots.
   static Stream<StoredVersion> all(Catalog catalog) {
     return Page.<StoredVersion>stream(
             last -> catalog.query(CatalogQuery.VersionsToRewrap.ofAnyKey(last.map(ObjectRef::of))))

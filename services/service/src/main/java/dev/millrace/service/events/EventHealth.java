@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What `events`, `health` and the alerts say about the delivery of events. Thread-safe.
+/// Reports the state of event delivery for `events`, `health` and alerts. Thread-safe.
 public record EventHealth(Catalog catalog) {
   static final String NO_TARGET = "the target has no address";
 
@@ -24,7 +24,7 @@ public record EventHealth(Catalog catalog) {
         .toList();
   }
 
-  /// The alerts that hold, by their keys.
+  /// Returns the active alerts, by key.
   public Map<String, String> alerts() {
     Map<String, String> alerts = new TreeMap<>();
     for (EventTarget target : targets()) {
@@ -36,7 +36,7 @@ public record EventHealth(Catalog catalog) {
     return alerts;
   }
 
-  /// All targets, also those that only a bucket still names.
+  /// Returns all targets, including removed ones that a bucket still refers to.
   List<EventTarget> targets() {
     var records = new Records(catalog);
     Map<String, List<Subscription>> users =

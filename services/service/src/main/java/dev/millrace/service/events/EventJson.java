@@ -22,7 +22,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// Writes a change in version 2.1 of the event structure of AWS, or in that of MinIO. Pure.
+/// Formats a change as an S3 event, in either version 2.1 of the AWS structure or MinIO's
+/// structure. Pure.
 final class EventJson {
   private static final Pattern FIRST_LETTER = Pattern.compile("(?<=^|-)[a-z]");
 
@@ -48,7 +49,7 @@ final class EventJson {
 
   /// Writes an event as MinIO does.
   ///
-  /// @param stored the version that the change has made, while that exists
+  /// @param stored the version that the change created, if it still exists
   static Bytes asAtMinio(
       BucketName bucket, FeedEntry entry, String configuration, Optional<Stored> stored) {
     String name = EventFilter.name(entry.type());
@@ -83,7 +84,8 @@ final class EventJson {
         .replaceAll(it -> it.group().toUpperCase(Locale.ROOT));
   }
 
-  /// The clients of MinIO expect the event's name with `s3:`, and the key as it is.
+  /// Writes an event for a watch. MinIO clients expect the event name with its `s3:` prefix, and
+  /// the key without URL encoding.
   static Bytes forWatch(BucketName bucket, FeedEntry entry) {
     return json(
         Map.of(

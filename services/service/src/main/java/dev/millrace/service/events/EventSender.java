@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Posts the events of each subscription, one after the other. The cursor is committed after each,
-/// so a sender that takes over repeats at most the last one. Thread-safe.
+/// Posts each subscription's events to its webhook, one at a time. The cursor is committed after
+/// every event, so a sender that takes over repeats at most the last one. Thread-safe.
 public final class EventSender {
   private static final Logger LOG = LoggerFactory.getLogger(EventSender.class);
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(4);
@@ -55,8 +55,8 @@ public final class EventSender {
     this.keys = keys;
   }
 
-  /// Sends until the result is closed. Each subscription has its own thread, so none holds up
-  /// another.
+  /// Sends events until the returned registration is closed. Each subscription has its own thread,
+  /// so none can delay another.
   public Registration start() {
     return Registration.of(
         duties.start(Duty.FEEDS, () -> Feed.expire(catalog, duties.clock().earliestMillis())),
@@ -72,7 +72,7 @@ public final class EventSender {
     return steps;
   }
 
-  /// Sends what waits in this thread, up to the first failure of each subscription.
+  /// Sends the pending events on the calling thread. Each subscription stops at its first failure.
   public void step() {
     subscriptions().forEach(key -> duties.runOnce(Duty.EVENTS, key, () -> drain(key)));
   }
@@ -98,7 +98,8 @@ public final class EventSender {
   private Outcome sendPage(Row<Subscription> row) {
     Subscription subscription = row.value();
     var feed = new Feed(catalog, subscription.bucket());
-    // This is asked first, so that the last events of a deleted bucket are in the batch.
+    // Check this before reading the feed, so that the batch includes a deleted bucket's last
+    // events.
     boolean deleted = isDeleted(subscription);
     Row<Long> cursor = cursor(feed, subscription);
     Feed.Batch batch = feed.read(cursor.value(), PAGE_ENTRIES);
@@ -144,7 +145,8 @@ public final class EventSender {
     return Outcome.ADVANCED;
   }
 
-  /// The target is read for each event, so that an address that was replaced gets no further one.
+  /// Posts one event, and returns the error if it fails. The target is reread for each event, so
+  /// that a replaced address receives no more events.
   private Optional<String> post(
       Subscription subscription, FeedEntry entry, BucketEvents.Notification notification) {
     BucketName bucket = subscription.bucket();
@@ -160,7 +162,7 @@ public final class EventSender {
         .orElse(Optional.of(EventHealth.NO_TARGET));
   }
 
-  /// Returns what an event has stored, unless the version is gone.
+  /// Returns the version that an event created, if it still exists.
   private Optional<Stored> stored(BucketName bucket, FeedEntry entry) {
     if (entry.type().deletes()) {
       return Optional.empty();

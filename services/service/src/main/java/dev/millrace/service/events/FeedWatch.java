@@ -14,9 +14,8 @@ import dev.millrace.records.feed.Feed;
 import java.time.Duration;
 import java.util.List;
 
-/// Follows a feed for one connection. Its cursor expires, in case the gateway is killed. Not
-// thread-safe.
-
+/// Follows a bucket's change feed for one connection. Its cursor has an expiry time, in case the
+/// gateway is killed. Not thread-safe.
 final class FeedWatch implements BucketEvents.Watch {
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final Duration RENEWAL = Duration.ofMinutes(1);
@@ -89,7 +88,7 @@ final class FeedWatch implements BucketEvents.Watch {
     try {
       feed.unsubscribe(subscriber);
     } catch (MillraceException _) {
-      // The cursor expires.
+      // The cursor will expire by itself.
     }
   }
 }

@@ -25,9 +25,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Keeps the notifications of buckets as [Subscription]s, and opens watches. Thread-safe.
+/// Stores the notification settings of buckets as [Subscription]s, and opens watches. Thread-safe.
 public final class StoredBucketEvents implements BucketEvents {
-  /// Each subscription costs about five reads of the catalog a second, like each watch.
+  /// Each subscription or watch costs about five catalog reads per second.
   private static final int MAX_SUBSCRIPTIONS = 500;
 
   private static final int MAX_WATCHES = 128;

@@ -18,12 +18,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A webhook that an administrator has named, under its name. It learns the names of files, so a
-/// restore must not bring back one that was removed.
+/// A webhook that an administrator has registered, keyed by its name. It receives file names, so a
+/// restore must not bring back a target that was removed.
 ///
-/// @param server the part of the URL that is not a secret
-/// @param formByArn whether an ARN of MinIO selects MinIO's form of events. Absent for the targets
-///   of release 0.3, whose receivers get the form of AWS
+/// @param server the part of the URL that isn't secret
+/// @param formByArn whether a MinIO ARN selects MinIO's event format. Empty for targets from
+///   release 0.3, whose receivers always get the AWS format
 record StoredTarget(
     String server,
     SealedSecret url,
@@ -41,7 +41,7 @@ record StoredTarget(
     return "arn:minio:sqs::" + name + ":webhook";
   }
 
-  /// Returns the target's name in an ARN, or an empty text if the ARN can't name a target.
+  /// Returns the target name in an ARN, or an empty string if the ARN can't refer to a target.
   static String nameIn(String arn) {
     Matcher parts = ARN.matcher(arn);
     return parts.matches() ? parts.group(1) : "";
@@ -51,7 +51,7 @@ record StoredTarget(
     return formByArn.orElse(false) && arn.startsWith("arn:minio:");
   }
 
-  /// Returns why the body may not have arrived.
+  /// Posts a JSON body to the webhook. Returns an error message if it may not have arrived.
   Optional<String> post(Bytes json, MasterKeys keys) {
     try {
       Map<String, String> headers = new HashMap<>(Map.of("Content-Type", "application/json"));

@@ -10,11 +10,12 @@ import dev.millrace.records.feed.Feed;
 import java.util.List;
 import java.util.Optional;
 
-/// What one bucket sends to one target. It has a cursor in the feed, and is under `BUCKET
-/// ID/TARGET`, so a later bucket of the same name does not inherit it.
+/// The notifications that one bucket sends to one target. A subscription has its own cursor in the
+/// change feed. It is keyed by `BUCKET ID/TARGET`, so a later bucket with the same name doesn't
+/// inherit it.
 ///
-/// @param lost the changes that were dropped from the full feed, and not acknowledged
-/// @param failure of the last attempt to send
+/// @param lost the number of changes dropped from the full feed whose loss hasn't been acknowledged
+/// @param failure the error from the last delivery attempt
 record Subscription(
     BucketName bucket,
     long bucketId,
@@ -33,7 +34,7 @@ record Subscription(
     return "events-" + bucketId + "-" + target;
   }
 
-  /// The first notification that asks for a change.
+  /// Returns the first notification whose filter matches a change.
   Optional<BucketEvents.Notification> selecting(FeedEntry entry) {
     return notifications.stream()
         .filter(it -> entry.bucketId() == bucketId && it.filter().selects(entry))
@@ -44,7 +45,7 @@ record Subscription(
     return new Subscription(bucket, bucketId, target, notifications, nowLost, lastFailure);
   }
 
-  /// Removes it with its backlog.
+  /// Removes this subscription and its backlog.
   void remove(Catalog catalog) {
     var feed = new Feed(catalog, bucket);
     new Records(catalog).change(KIND.delete(key()), feed.cancellation(subscriber()));

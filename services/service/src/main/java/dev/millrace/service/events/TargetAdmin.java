@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Answers the operations on the targets of events. Thread-safe.
+/// Implements the operations that manage event targets. Thread-safe.
 public final class TargetAdmin {
   private static final int MAX_TARGETS = 100;
   private static final int SECRET_CHARACTERS = 4096;
@@ -124,7 +124,8 @@ public final class TargetAdmin {
     });
   }
 
-  /// The cursor passes what was dropped while no node was sending.
+  /// Resets the count of lost events, and moves the cursor past any changes that were dropped while
+  /// no node was sending.
   private void forgetLoss(Row<Subscription> row) {
     Subscription subscription = row.value();
     var feed = new Feed(catalog, subscription.bucket());

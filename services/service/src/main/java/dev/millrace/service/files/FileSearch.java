@@ -29,11 +29,11 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// One step of [FindOperations#FIND]. It walks the caller's own listings, which read no key outside
-/// the caller's rights. So neither its matches nor its duration depend on other names. Not
-/// thread-safe.
+/// Runs one step of [FindOperations#FIND]. It walks listings made with the caller's permissions,
+/// which never read a key that the caller can't see. Other users' file names therefore affect
+/// neither the matches nor the duration. Not thread-safe.
 public final class FileSearch {
-  /// After this time a step answers with what it has, so that a page can show it.
+  /// The time after which a step returns its matches so far, so that a page can display them.
   private static final Duration STEP = Duration.ofMillis(400);
 
   private static final int HISTORY_ENTRIES = 100;
@@ -65,9 +65,9 @@ public final class FileSearch {
     this.position = request.after().orElse("");
   }
 
-  /// Adds the handler of the search.
+  /// Adds the search handler.
   ///
-  /// @param shared gives the single files that a caller can read only through shares
+  /// @param shared returns the individual files that a caller can read only through shares
   public static void addTo(
       Handlers handlers,
       Function<Caller, Files> files,
@@ -101,7 +101,7 @@ public final class FileSearch {
                 .orElse(true));
   }
 
-  /// Returns whether it has reached the end of the folder.
+  /// Searches a folder, and returns whether the search reached its end.
   private boolean walk(KeyScope folder) {
     String bucket = folder.bucket() + "/";
     String base = scope.isPresent() ? folder.toString() : "";
@@ -129,7 +129,7 @@ public final class FileSearch {
       }
       if (next.isEmpty()) {
         if (inTrash() && page.next().isPresent()) {
-          // The page may have had no deleted file, and the next step must still get further.
+          // Even if the page contained no deleted files, the next step must start further on.
           position = bucket + page.next().get().key();
         }
         return page.next().isEmpty();
@@ -166,7 +166,7 @@ public final class FileSearch {
         last.map(key -> new ListRequest.Cursor(key, Optional.empty())));
   }
 
-  /// Reads a page while the one before it is compared.
+  /// Reads the next page in the background while the current page is being searched.
   private CompletableFuture<ListPage> readAhead(ListRequest list) {
     return CompletableFuture.supplyAsync(() -> read(list), Thread.ofVirtual().name("find")::start);
   }

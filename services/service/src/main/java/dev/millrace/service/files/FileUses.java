@@ -25,7 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Answers [UseOperations]. Thread-safe.
+/// Implements [UseOperations], which report the links and analyses that depend on files.
+/// Thread-safe.
 public final class FileUses {
   private static final int MAX_PATHS = 10_000;
 
@@ -45,7 +46,8 @@ public final class FileUses {
     this.analyses = analyses;
   }
 
-  /// Whether a link or an analysis may depend on a scope. It parses no JSON.
+  /// Returns whether a link or an analysis might depend on a scope. This is a cheap check that
+  /// parses no JSON.
   public static boolean mayExist(Catalog catalog, KeyScope scope) {
     var records = new Records(catalog);
     return FileLinks.mayExist(records, scope) || FileAnalyses.mayExist(records, scope);

@@ -20,13 +20,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Tells which delete markers in a folder belong to its last deletion. Thread-safe.
+/// Determines which of a folder's delete markers belong to its most recent deletion. Thread-safe.
 public final class FolderDeletions implements MoveParticipant {
-  /// The last deletion of each folder, under `BUCKET/PREFIX`.
+  /// The last deletion of each folder, keyed by `BUCKET/PREFIX`.
   private static final Kind<Period> KIND =
       new Kind<>("folder-deletion", Period.class, Kind.Access.NONE);
 
-  /// S3 clients and mounts delete file by file. Such a deletion has no longer pause than this.
+  /// S3 clients and mounts delete a folder file by file. Deletes that are at most this far apart
+  /// count as one deletion.
   private static final long PAUSE_MILLIS = 2000;
 
   private final Records records;
@@ -47,7 +48,8 @@ public final class FolderDeletions implements MoveParticipant {
     }
   }
 
-  /// The period contains no time when the folder has no deleted file.
+  /// Returns the period of a folder's last deletion. The period is empty if the folder has no
+  /// deleted files.
   Period last(KeyScope folder) {
     Optional<Listed> newest = markers(folder).max(Comparator.comparingLong(Listed::createdMillis));
     if (newest.isEmpty()) {
@@ -62,7 +64,8 @@ public final class FolderDeletions implements MoveParticipant {
         .orElseGet(() -> new Period(afterLastPause(folder, toMillis), toMillis));
   }
 
-  /// The times are gathered in slots of one pause, so that memory does not grow with the files.
+  /// Returns when the last unbroken run of deletes began. Times are grouped into slots of one pause
+  /// each, so that memory use doesn't grow with the number of files.
   private long afterLastPause(KeyScope folder, long toMillis) {
     Map<Long, LongSummaryStatistics> slots =
         markers(folder)
@@ -100,7 +103,8 @@ public final class FolderDeletions implements MoveParticipant {
     return List.of();
   }
 
-  /// The delete markers keep their times, so a folder can be restored under its new name.
+  /// Moves the deletion records with their folders. Delete markers keep their times, so a folder
+  /// can still be restored under its new name.
   @Override
   public void finish(Move move) {
     for (MoveOperations.Renamed rename : move.renames()) {

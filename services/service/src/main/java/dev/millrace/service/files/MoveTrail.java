@@ -21,15 +21,15 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Follows files through the catalog's records of moves. It checks no rights. Thread-safe.
+/// Follows files through the catalog's move records. It doesn't check permissions. Thread-safe.
 public record MoveTrail(Catalog catalog) {
-  /// Whether a file has ever left a name or a folder.
+  /// Returns whether a file has ever been moved away from a name or out of a folder.
   public boolean anyLeft(KeyScope scope) {
     return FormerName.leaving(catalog::query, scope).findAny().isPresent();
   }
 
-  /// The other name under which the file of a version lives, after moves of either kind. Absent
-  /// when it has not moved, or is deleted.
+  /// Returns the current name of a version's file, following both whole-history moves and renames
+  /// by copying. Returns empty if the file hasn't moved or is deleted.
   public Optional<KeyScope> livesAt(StoredVersion version) {
     KeyScope first = KeyScope.of(version.bucket(), version.key());
     KeyScope name = first;
@@ -57,7 +57,7 @@ public record MoveTrail(Catalog catalog) {
         .findFirst();
   }
 
-  /// The present name of the history that a move took.
+  /// Returns the current name of the history that a move transferred.
   KeyScope destination(FormerName first) {
     FormerName last = first;
     for (var move = Optional.of(first); move.isPresent(); ) {
@@ -68,8 +68,8 @@ public record MoveTrail(Catalog catalog) {
     return last.to();
   }
 
-  /// The names at a time of the entries that have since moved to a name. An entry from after that
-  /// time has its first name.
+  /// Returns the names that entries had at a given time, for the entries that have since moved to
+  /// `name`. An entry created after that time maps to its original name.
   Map<VersionId, KeyScope> formerNames(KeyScope name, long millis) {
     Map<VersionId, KeyScope> names = new HashMap<>();
     Set<KeyScope> asked = new HashSet<>();
@@ -83,7 +83,7 @@ public record MoveTrail(Catalog catalog) {
           }
         };
     ask.accept(name);
-    // The moves are undone from the last one on, so the earliest move of an entry decides.
+    // Moves are undone newest first, so an entry's earliest move determines its name.
     Map<VersionId, Long> earliest = new HashMap<>();
     while (!moves.isEmpty()) {
       FormerName move = moves.remove();

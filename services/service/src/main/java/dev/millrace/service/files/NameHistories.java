@@ -46,10 +46,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
-/// Answers the [HistoryOperations] with which a restore is planned. Thread-safe. See
+/// Implements the [HistoryOperations] that are used to plan a restore. Thread-safe. See
 /// `docs/design/files.md`.
 public final class NameHistories {
-  /// Lookups that are sent at the same time share a round of the catalog.
+  /// Concurrent lookups share a round trip to the catalog.
   private static final int AT_ONCE = 32;
 
   private final Catalog catalog;
@@ -85,7 +85,7 @@ public final class NameHistories {
   private MovedKeys movedKeys(Caller caller, OfMoves request) {
     String kind = request.arrivals() ? FormerName.BY_NEW : FormerName.BY_OLD;
     String prefix = new KeyScope(request.bucket(), request.prefix()).toString();
-    // NUL follows the name in the key of a record.
+    // In a record key, the name is followed by a NUL character.
     Optional<String> start = request.after().map(key -> request.bucket() + "/" + key + "\1");
     return new MovedKeys(
         Page.<StoredRecord>stream(last ->
@@ -126,7 +126,7 @@ public final class NameHistories {
             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
   }
 
-  /// @param recordedMillis since when the catalog records gaps
+  /// @param recordedMillis the time since which the catalog has recorded gaps in histories
   private Past past(Caller caller, KeyScope name, long millis, long recordedMillis) {
     List<Listed> history = history(name);
     Map<VersionId, KeyScope> moved = trail.formerNames(name, millis);
@@ -139,7 +139,8 @@ public final class NameHistories {
     List<Listed> later = history.stream().takeWhile(it -> it.createdMillis() > millis).toList();
     if (!later.isEmpty()
         && history.stream().skip(later.size()).limit(1).allMatch(Listed::deleteMarker)) {
-      // The name seems to have had no file then, but its next entry may be above an unrecorded gap.
+      // There seems to have been no file at that time, but an unrecorded gap may precede the next
+      // entry.
       Listed next = later.getLast();
       String id = next.version().toString();
       HistoryGap below = gaps.get(id);
@@ -175,7 +176,8 @@ public final class NameHistories {
         formerNames, departure(caller, name, history, millis), gaps, renamedFrom, misdated);
   }
 
-  /// A whole move takes all entries of a key, so the first one after a time took all of that time.
+  /// Describes where the file that had a name at a given time has moved. A whole move takes all
+  /// entries of a key, so the first such move after that time took everything that existed then.
   private Optional<Departure> departure(
       Caller caller, KeyScope name, List<Listed> present, long millis) {
     Optional<FormerName> move =
@@ -190,7 +192,8 @@ public final class NameHistories {
               there.stream().filter(own).filter(it -> it.createdMillis() <= millis).findFirst();
           List<Listed> above =
               there.stream().takeWhile(it -> !then.equals(Optional.of(it))).toList();
-          // No gap tells of a version that is gone with all its history, but its id does.
+          // No gap is recorded for a version that was removed with its whole history, but its id
+          // shows when it was created.
           boolean gone =
               gaps(then.isPresent() ? above : above.stream().filter(own).toList(), millis)
                       .values()
@@ -223,7 +226,8 @@ public final class NameHistories {
     return IdSource.millis(id.value()) <= millis;
   }
 
-  /// A gap ends before the entry that has it, so only later entries can have one after a time.
+  /// Returns the gaps that may extend past a given time. A gap ends before the entry that records
+  /// it, so only later entries need to be checked.
   private Map<String, HistoryGap> gaps(List<Listed> history, long millis) {
     Map<String, HistoryGap> gaps = new HashMap<>();
     history.stream()
@@ -249,7 +253,8 @@ public final class NameHistories {
     return catalog.query(new CatalogQuery.GetBucket(name));
   }
 
-  /// As in the plan of a move, only a caller who may make a change learns who has access.
+  /// Predicts the consequences of writes. As when planning a move, only a caller who may make the
+  /// change learns who has access.
   private Forecast forecast(Caller caller, Writes request) {
     List<Write> writes =
         HistoryOperations.requireBatch(request.writes()).stream()

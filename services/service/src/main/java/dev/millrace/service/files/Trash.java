@@ -40,7 +40,8 @@ import java.util.Optional;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Answers [TrashOperations]. [KeyHistory#trash] says what is in the trash. Thread-safe.
+/// Implements [TrashOperations]. [KeyHistory#trash] defines which versions are in the trash.
+/// Thread-safe.
 public final class Trash {
   private static final int BATCH_KEYS = 500;
   private static final int AT_ONCE = 16;
@@ -100,7 +101,8 @@ public final class Trash {
     return new LinkCount(links.count(working));
   }
 
-  /// The restore of its last file completes a folder, so the links above a file count too.
+  /// Resumes suspended links. Restoring the last file of a folder completes the folder, so links to
+  /// a file's parent folders are included.
   private LinkCount resume(Caller caller, Paths paths) {
     List<KeyScope> scopes =
         FileUses.scopes(paths).stream()
@@ -124,7 +126,8 @@ public final class Trash {
     audit.record(caller, action, link.id() + " " + link.bucket() + "/" + link.path());
   }
 
-  /// The answers name keys, so they need the right to read too.
+  /// Checks the permissions for a purge. The responses contain keys, so read permission is required
+  /// too.
   private void requirePurge(Caller caller, KeyScope scope) {
     rights.requireDestroy(caller, scope.bucket(), scope.path());
     rights.require(caller, Right.READ, scope.bucket(), scope.path());
@@ -212,8 +215,8 @@ public final class Trash {
         page.last() ? Optional.empty() : Optional.of(page.entries().getLast().key().value()));
   }
 
-  /// The marker goes last, so that no version comes back. A restore or an upload in between ends
-  /// this with INPUT_CHANGED.
+  /// Destroys the trashed versions of one key. The delete marker goes last, so that no version
+  /// reappears. A concurrent restore or upload makes this fail with `INPUT_CHANGED`.
   private Outcome purge(Caller caller, BucketName bucket, KeyHistory history) {
     Outcome outcome = Outcome.DESTROYED;
     for (Listed entry : history.trash().reversed()) {

@@ -27,8 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Answers [HistoryOperations#AUTHORS] from the audit log. It finds an entry by the id of its
-/// version, which a move does not change. Thread-safe. See decision 187.
+/// Implements [HistoryOperations#AUTHORS] by searching the audit log. Entries are matched by
+/// version id, which doesn't change when a file is moved. Thread-safe. See decision 187.
 public record VersionAuthors(Catalog catalog, RightCheck rights, Audit audit) {
   private static final String BY_LINK = "link-upload";
 
@@ -93,7 +93,8 @@ public record VersionAuthors(Catalog catalog, RightCheck rights, Audit audit) {
     };
   }
 
-  /// The entry of a move names the version under the marker.
+  /// Finds who created a delete marker. For a move, the audit entry names the version below the
+  /// marker.
   private Optional<String> deleter(DeleteMarker marker, AuditSearch log) {
     String key = marker.key().value();
     var below =

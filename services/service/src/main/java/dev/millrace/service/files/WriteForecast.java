@@ -26,8 +26,9 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Says what follows when files of one bucket are put back or removed: what expires, what is
-/// locked, and who gets them. It checks no rights, and changes nothing. Not thread-safe.
+/// Predicts the consequences of restoring or removing files in one bucket: what will expire, what
+/// will be locked, and who gains access. It doesn't check permissions or change anything. Not
+/// thread-safe.
 public final class WriteForecast {
   private final Catalog catalog;
   private final BucketName bucket;
@@ -62,10 +63,10 @@ public final class WriteForecast {
     this.plan = plan;
   }
 
-  /// Adds the consequences of new versions of a key.
+  /// Adds the consequences of writing new versions of a key.
   ///
-  /// @param added newest first
-  /// @param origin where the store has the file already, so that its readers gain nothing
+  /// @param added the new versions, newest first
+  /// @param origin where the file is already stored. People who can read it there gain nothing
   public void put(ObjectKey key, List<Stored> added, Optional<KeyScope> origin) {
     KeyScope name = KeyScope.of(bucket, key);
     if (name.folder()) {
@@ -86,7 +87,7 @@ public final class WriteForecast {
     KeyScope origin = KeyScope.of(source.bucket(), source.key());
     var versions = new Versions(catalog);
     if (retention.hasRules()) {
-      // A copy outlives an original that is under the same rules, so its expiry is no loss.
+      // A copy outlives an original that is subject to the same rules, so its expiry is no loss.
       boolean beside = KeyPaths.parent(name.toString()).equals(KeyPaths.parent(origin.toString()));
       versions
           .find(source)

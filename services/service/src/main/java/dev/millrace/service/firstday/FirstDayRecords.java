@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Remembers of which master key an administrator has confirmed a copy. Thread-safe.
+/// Records which master key an administrator has confirmed making a copy of. Thread-safe.
 public record FirstDayRecords(
     Records records, MasterKeys keys, Audit audit, Supplier<Optional<String>> publicUrl) {
   record Confirmed(int keyNumber, boolean hidden) {}

@@ -1,4 +1,6 @@
-/// The record of an administrator's first steps.
+/// Tracks an administrator's first setup steps. Its only class, `FirstDayRecords`, stores the
+/// confirmation that the master key has been copied. The confirmation no longer counts once the key
+/// is rotated.
 @NullMarked
 package dev.millrace.service.firstday;
 

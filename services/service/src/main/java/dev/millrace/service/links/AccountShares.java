@@ -28,11 +28,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Files and folders that people share with other accounts. Each share is a link with a recipient,
-/// so it follows its files and works only while its maker has the rights that it gives.
-/// Thread-safe.
+/// Shares files and folders with other accounts. Each share is a link with a recipient, so it
+/// follows its files when they move, and works only while its creator has the permissions that it
+/// grants. Thread-safe.
 public final class AccountShares {
-  /// The shares of an account are checked whenever its rights are looked up.
+  /// Limits the shares per recipient, because all of them are checked whenever the account's
+  /// permissions are looked up.
   private static final int MAX_RECEIVED = 100;
 
   private static final int MAX_COLLEAGUES = 1000;
@@ -43,7 +44,7 @@ public final class AccountShares {
   private final Function<String, Optional<Caller>> accounts;
   private final Supplier<List<LinkOperations.Colleague>> everyone;
 
-  /// @param accounts finds an account that may sign in, by the name that a person has typed
+  /// @param accounts finds an account that may sign in, by the name that a user typed
   /// @param everyone lists the accounts that may sign in
   public AccountShares(
       Links links,
@@ -69,7 +70,7 @@ public final class AccountShares {
                 Optional.empty()));
   }
 
-  /// The rights that an account has through the folders that are shared with it.
+  /// Returns the permissions that an account has through folders shared with it.
   public List<Grant> grants(String accountId) {
     return received(accountId).stream()
         .map(Row::value)
@@ -78,7 +79,7 @@ public final class AccountShares {
         .toList();
   }
 
-  /// The single files that a caller can read only because they are shared with it.
+  /// Returns the individual files that a caller can read only through shares.
   public List<FindOperations.Match> singleFiles(Caller caller, DenyCheck denials) {
     if (caller.limit().isPresent() || caller.policy().isPresent()) {
       return List.of();
@@ -104,8 +105,8 @@ public final class AccountShares {
     return files;
   }
 
-  /// Finds the one other account that has this full name. Files are never shared on a guess, so a
-  /// part of a name only gets suggestions.
+  /// Finds the single other account that has this full name. Files are never shared on a guess, so
+  /// a partial name produces only suggestions.
   private Optional<Caller> byFullName(Caller caller, String typed) {
     var query = new NameQuery(typed);
     List<LinkOperations.Colleague> similar =

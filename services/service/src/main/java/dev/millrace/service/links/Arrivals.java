@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// What an upload link remembers of its visitors, newest first.
+/// The recent visitors of an upload link and the folders that they created, newest first.
 ///
-/// @param folders the digests of the name and of the upload, for each folder that a visitor has
-///   made
+/// @param folders one entry per folder that a visitor created, made of the digests of its name and
+///   of the upload
 record Arrivals(List<String> senders, List<String> folders) {
   static final Arrivals NONE = new Arrivals(List.of(), List.of());
 
@@ -23,7 +23,7 @@ record Arrivals(List<String> senders, List<String> folders) {
     return new Arrivals(latest(sender, senders, MAX_SENDERS), folders);
   }
 
-  /// Leaves out the senders whose names are given as in the metadata of their files.
+  /// Removes the given senders, whose names are URL-encoded as in their files' metadata.
   Arrivals withoutSenders(Set<String> encoded) {
     return new Arrivals(
         senders.stream().filter(it -> !encoded.contains(URLEncoder.encode(it, UTF_8))).toList(),
@@ -38,7 +38,8 @@ record Arrivals(List<String> senders, List<String> folders) {
     return folders.contains(digest(name) + digest(upload));
   }
 
-  /// Whether any upload has this folder. Its first file may still be on its way.
+  /// Returns whether any upload has claimed this folder name. Its first file may not have arrived
+  /// yet.
   boolean isClaimed(String name) {
     String start = digest(name);
     return folders.stream().anyMatch(it -> it.startsWith(start));

@@ -22,17 +22,17 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// One request's use of a link to several files. It shows them as one folder, and hands each path
-/// to the member that has it. Not thread-safe.
+/// Serves one request to a bundle, which is a link to several files. It presents the files as one
+/// folder, and routes each path to the member link that contains it. Not thread-safe.
 final class BundleAccess implements PublicLinks.OpenLink {
-  /// By path within the link, such as `notes.txt` or `mouse-1/scans/`. A path that is taken gets a
-  /// number, so no member lies inside another.
+  /// The members by path within the link, such as `notes.txt` or `mouse-1/scans/`. A path that is
+  /// already taken gets a number, so no member is inside another.
   private final NavigableMap<String, LinkAccess> members = new TreeMap<>();
 
-  /// The folders above the members. They contain only members, whatever else the store has there.
+  /// The parent folders of the members. They list only members, whatever else is stored there.
   private final Set<String> parents = new HashSet<>(Set.of(""));
 
-  /// All members have the same terms and usage.
+  /// An arbitrary member. All members have the same terms and usage.
   private final LinkAccess any;
 
   BundleAccess(List<LinkAccess> all) {

@@ -22,16 +22,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 
-/// Makes links to several files and folders. Thread-safe. See decision 207.
+/// Creates bundles, which are links to several files and folders. Thread-safe. See decision 207.
 ///
-/// The *head* of a bundle has the token, the terms and the count of downloads. Each file or folder
-/// is a *member*: a link of its own, which no token opens. So moves, deletions, erasures and rights
-/// treat each member as they treat any link.
+/// The *head* of a bundle holds the token, the terms and the download count. Each file or folder is
+/// a *member*: a separate link that no token opens. Moves, deletions, erasures and permission
+/// checks can therefore treat a member like any other link.
 record Bundles(Links links, FileLinks fileLinks, Records records) {
   static final int MEMBERS_PER_COMMIT = 200;
   private static final int MAX_MEMBERS = 2000;
 
-  /// The head is written last, so a bundle is either complete or can't be opened.
+  /// Creates a bundle. The head is written last, so a bundle is either complete or can't be opened.
   LinkOperations.Link create(Caller caller, LinkOperations.CreateBundleLink request) {
     if (request.items().isEmpty() || request.items().size() > MAX_MEMBERS) {
       throw invalid(
@@ -64,7 +64,7 @@ record Bundles(Links links, FileLinks fileLinks, Records records) {
       changes.add(links.parts().audit().entry(caller, "create-link", member.subject(id, "")));
       members.add(changes);
     }
-    // Release 0.4 would take the head for a link to the whole bucket.
+    // Release 0.4 would mistake the head for a link to the whole bucket.
     records.requireFormat(FeatureFormat.RELEASE_05);
     members.stream()
         .gather(Gatherers.windowFixed(MEMBERS_PER_COMMIT))
@@ -102,7 +102,8 @@ record Bundles(Links links, FileLinks fileLinks, Records records) {
     return target.named(KeyPaths.parent(path) + KeyPaths.name(path));
   }
 
-  /// Numbers equal names for good, so that the name of an erased file does not pass to another.
+  /// Gives duplicate names permanent numbers, so that an erased file's name never passes to another
+  /// file.
   private static List<Target> numbered(List<Target> targets) {
     Set<String> own = targets.stream().map(Target::shownName).collect(Collectors.toSet());
     Map<String, Integer> numbers = new HashMap<>();

@@ -33,12 +33,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// The links of files and folders, and what becomes of them when these are moved, deleted, restored
-/// or erased. It checks no rights. Thread-safe.
+/// Stores links, finds them by file or folder, and updates them when their files are moved,
+/// deleted, restored or erased. It doesn't check permissions. Thread-safe.
 public final class FileLinks {
-  /// A link, as far as it concerns its file.
+  /// The parts of a link that concern its file.
   ///
-  /// @param version absent for a link to a name
+  /// @param version the pinned version, or empty if the link points to a name
   public record FileLink(
       String id,
       String user,
@@ -68,22 +68,24 @@ public final class FileLinks {
             UnaryOperator.identity());
   }
 
-  /// Whether [#within] may find something. It parses no JSON.
+  /// Returns whether [#within] might find anything. This is a cheap check that parses no JSON.
   public static boolean mayExist(Records records, KeyScope scope) {
     return FileIndex.mayFind(records, StoredLink.KIND, StoredLink.BY_FILE, scope);
   }
 
-  /// The links to these files and folders, and to all in them.
+  /// Returns the links to these files and folders, and to anything inside them.
   public List<FileLink> within(List<KeyScope> scopes) {
     return find(scopes.stream().map(FileIndex::within).toList());
   }
 
-  /// Describes the links of a bucket that give whatever is stored at their names, by these names.
+  /// Describes a bucket's active links that serve whatever is stored under a name, grouped by that
+  /// name.
   public Map<KeyScope, List<String>> giving(BucketName bucket, long nowMillis) {
     return giving(bucket, nowMillis, 0);
   }
 
-  /// Does the same for the links that were created at or after `sinceMillis`.
+  /// Describes the same links as the other overload, but only those created at or after
+  /// `sinceMillis`.
   public Map<KeyScope, List<String>> giving(BucketName bucket, long nowMillis, long sinceMillis) {
     return within(List.of(new KeyScope(bucket, ""))).stream()
         .filter(
@@ -97,7 +99,7 @@ public final class FileLinks {
                 Collectors.mapping(it -> "the " + it.label(), Collectors.toList())));
   }
 
-  /// Reads a link. A member of a bundle has the terms and the usage of its head, and does not exist
+  /// Reads a link. A bundle member takes its terms and usage from its head, and doesn't exist
   /// without it.
   Optional<Row<StoredLink>> get(String id) {
     return records
@@ -141,7 +143,8 @@ public final class FileLinks {
     return find(names.stream().map(FileIndex::term).toList());
   }
 
-  /// The links into an earlier bucket of the same name are left out, so that no move revives them.
+  /// Looks up links in the index. Links into an earlier bucket with the same name are omitted, so
+  /// that a move can't revive them.
   private List<FileLink> find(List<String> terms) {
     return index.find(terms).stream()
         .filter(row ->
@@ -165,7 +168,7 @@ public final class FileLinks {
     return catalog.query(new CatalogQuery.GetBucket(bucket)).id();
   }
 
-  /// Whether a link has nothing to give, because its file or its folder is deleted.
+  /// Returns whether a link has nothing to serve because its file or folder is deleted.
   public boolean isDeleted(FileLink link) {
     return records.get(StoredLink.KIND, link.id()).map(row -> isDeleted(row.value())).orElse(true);
   }
@@ -186,10 +189,11 @@ public final class FileLinks {
         .orElse(false);
   }
 
-  /// Whether the file of a version was deleted after it was shared, so that the name belongs to
-  /// another file. Content that is both below and above the delete marker was restored.
+  /// Returns whether a version's file was deleted after it was shared, so that the name now belongs
+  /// to another file. If the same content appears both before and after the delete marker, the file
+  /// was restored.
   ///
-  /// @param history newest first
+  /// @param history the key's versions, newest first
   private static boolean wasDeleted(List<Listed> history, VersionId id, long sharedMillis) {
     Set<ContentTag> above = new HashSet<>();
     boolean deleted = false;
@@ -209,8 +213,8 @@ public final class FileLinks {
     return true;
   }
 
-  /// Stops a link to a name, before its files are deleted. UNSUPPORTED in a cluster whose upgrade
-  /// is not finished.
+  /// Suspends a link to a name before its files are deleted. Fails with `UNSUPPORTED` in a cluster
+  /// whose upgrade isn't finished.
   public void suspend(FileLink link) {
     if (link.version().isEmpty() && !link.suspended()) {
       Optional<String> digest = Optional.of(digest(link.scope()));
@@ -218,7 +222,7 @@ public final class FileLinks {
     }
   }
 
-  /// Lets a suspended link work again, if it would give exactly the files that it gave.
+  /// Resumes a suspended link, provided that it would serve exactly the same files as before.
   public void resume(FileLink link) {
     if (link.suspended()) {
       String digest = digest(link.scope());
@@ -241,13 +245,13 @@ public final class FileLinks {
         .orElseThrow();
   }
 
-  /// Makes a link give another name.
+  /// Points a link at another name.
   void move(FileLink link, KeyScope to) {
     retarget(link, target -> target(target, to, target.version()));
   }
 
-  /// The changes by which a link follows its file. A link to the name of a deleted file is
-  /// suspended, because another file may have the new name.
+  /// Returns the record changes that make a link follow its file. A link to the name of a deleted
+  /// file is suspended, because another file may have the new name.
   List<RecordChange> moving(FileLink link, MovedKey key) {
     Optional<Row<StoredLink>> row = records.get(StoredLink.KIND, link.id());
     if (row.isEmpty()) {
@@ -312,13 +316,13 @@ public final class FileLinks {
     return changes;
   }
 
-  /// The records of the files and folders of a link to several, as they are stored.
+  /// Returns a bundle's member records, as they are stored.
   Stream<Row<StoredLink>> members(StoredLink link) {
     return records.stream(StoredLink.KIND, link.secret().id() + "-");
   }
 
-  /// Deletes a link. That has no condition, so that downloads can't delay it. A link to several
-  /// files ends with the last of them.
+  /// Deletes a link. The deletion is unconditional, so that concurrent downloads can't delay it. A
+  /// bundle is deleted together with its last member.
   public void revoke(String id) {
     records
         .get(StoredLink.KIND, id)

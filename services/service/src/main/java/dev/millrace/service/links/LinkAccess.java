@@ -37,7 +37,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One request's use of a link that was checked. Not thread-safe.
+/// Serves one request to a link that has passed its checks. Not thread-safe.
 final class LinkAccess implements PublicLinks.OpenLink {
   private static final Logger LOG = LoggerFactory.getLogger(LinkAccess.class);
   static final int PAGE_ENTRIES = 200;
@@ -209,7 +209,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
     ObjectInfo info = Refusals.hidingNames(() -> files.stat(ref));
     LinkPlan relayed = LinkPlan.relayed(name, info.sizeBytes(), info.etag());
     LinkPlan plan =
-        link.terms().limit().isPresent() // Storage nodes count nothing.
+        link.terms().limit().isPresent() // Storage nodes don't count downloads.
             ? relayed
             : Refusals.hidingNames(() -> reads.plan(info, name, from));
     if (!plan.chunks().isEmpty() && !mayHaveTokens()) {
@@ -219,8 +219,9 @@ final class LinkAccess implements PublicLinks.OpenLink {
     return plan;
   }
 
-  /// Storage nodes trust a token until its end. This is asked after the tokens were made, which can
-  /// take as long as an election.
+  /// Returns whether the visitor may receive chunk tokens, which storage nodes trust until they
+  /// expire. This is checked after creating the tokens, which can take as long as a leader
+  /// election.
   private boolean mayHaveTokens() {
     return link.role().isEmpty()
         && !link.expired(now() + Grants.VISITOR_LIFETIME.toMillis())
@@ -262,12 +263,12 @@ final class LinkAccess implements PublicLinks.OpenLink {
     }
   }
 
-  /// What the link gives, under a name in an archive.
+  /// Returns the link's contents as one part of a ZIP archive, under the given name.
   FolderZip.Part asPart(String name) {
     return new FolderZip.Part(name, target.scope(), target.version());
   }
 
-  /// Whether its maker may still share its file, and that is not deleted.
+  /// Returns whether the link's creator may still share its file, and the file isn't deleted.
   boolean works() {
     return Refusals.hidingNames(() -> links.permitted(link) && !links.isDeleted(link));
   }
@@ -276,8 +277,8 @@ final class LinkAccess implements PublicLinks.OpenLink {
     return new Admission(usage.plusOne(), 0, false);
   }
 
-  /// Counts a request in the link's record. The condition on the record keeps the limit when
-  /// several gateways count at once.
+  /// Counts a request in the link's record. The update is conditional, so the download limit holds
+  /// even if several gateways count concurrently.
   private Admission admit(Function<Usage, Admission> charge) {
     return links.update(
         id,
@@ -290,7 +291,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
           try {
             links.store(row, admission.usage());
           } catch (MillraceException e) {
-            // A count that limits nothing is not worth a failed download.
+            // Don't fail a download over a count that enforces no limit.
             if (e.code() != ErrorCode.DISK_FULL || row.value().terms().limit().isPresent()) {
               throw e;
             }
@@ -335,7 +336,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
     links.parts().audit().record(visitor, action, id + " " + place);
   }
 
-  /// A part of a version, which is counted when it is written.
+  /// A range of a version, which is counted as a download when it is sent.
   private final class Download implements OpenObject {
     private final OpenObject object;
     private final String path;
@@ -389,7 +390,8 @@ final class LinkAccess implements PublicLinks.OpenLink {
     }
   }
 
-  /// Counts a write that fails too, because some of it may have arrived.
+  /// Counts the bytes written, including those of a failed write, because some of them may have
+  /// arrived.
   private static final class CountingOutput extends OutputStream {
     private final OutputStream sink;
     private long bytes;

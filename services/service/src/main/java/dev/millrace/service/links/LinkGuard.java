@@ -25,8 +25,8 @@ public final class LinkGuard implements PublicLinks {
   private final Handlers handlers;
   private final Consumer<ObjectInfo> requests;
 
-  /// @param requests counts a download that does not ask for the whole version. The store counts
-  ///   the others
+  /// @param requests counts a download that doesn't ask for the whole version. The store counts
+  ///   whole downloads itself
   public LinkGuard(
       Links links,
       Throttle throttle,

@@ -123,8 +123,8 @@ public final class LinkMoves implements MoveParticipant {
     return new Effect(Effect.LINK, outcome, "The " + link.label() + " " + what + ".");
   }
 
-  /// The links that stay where they are, and give the files only before or only after the move.
-  /// Shares of folders are rights of their recipients, and are named with those.
+  /// Describes the links that don't move, but that gain or lose access to the moved files. Folder
+  /// shares count as their recipients' permissions, and are reported with those.
   private List<Effect> changesOfAccess(Move move) {
     List<KeyScope> above =
         Stream.concat(move.sources().stream(), move.targets().stream())
@@ -160,7 +160,8 @@ public final class LinkMoves implements MoveParticipant {
             && versions.current(link.moved(rename.to(), rename.from())).findAny().isPresent());
   }
 
-  /// A link to a file without any version has no key to go with, so it goes here too.
+  /// Moves or suspends the links to folders. A link to a file that has no versions is handled here
+  /// too, because there is no key for it to move with.
   @Override
   public void begin(Move move) {
     for (FileLink link : fileLinks.within(move.sources())) {

@@ -58,18 +58,19 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// The operations of those who make links. Thread-safe. See decision 44.
+/// Implements the operations that create, list, change and revoke links. Thread-safe. See decision
+/// 44.
 public final class Links {
   private static final int PAGE_LINKS = 100;
   private static final int SEARCHED_LINKS = 200;
   private static final Duration LONGEST_LIFETIME = Duration.ofDays(36_500);
 
-  /// What links are built on.
+  /// The dependencies of [Links].
   ///
-  /// @param files without a check of rights
-  /// @param jobs without a check of rights
-  /// @param callers the caller that an account is at present, by its id
-  /// @param publicUrl of this gateway, without a slash at its end
+  /// @param files the file interface, without permission checks
+  /// @param jobs the job interface, without permission checks
+  /// @param callers returns an account's current identity and permissions, by account id
+  /// @param publicUrl this gateway's URL, without a trailing slash
   public record Parts(
       Catalog catalog,
       Files files,
@@ -130,14 +131,15 @@ public final class Links {
     return fileLinks.get(id);
   }
 
-  /// A link for each file and folder of a bundle, or else only the link itself.
+  /// Returns a link for each member of a bundle, or the link itself if it isn't a bundle.
   Stream<StoredLink> members(StoredLink link) {
     return link.is(BundleRole.HEAD)
         ? fileLinks.members(link).map(row -> row.value().under(link))
         : Stream.of(link);
   }
 
-  /// Changes the usage of a link, which `step` reads and hands to [#store].
+  /// Runs a read-modify-write update of a link. `step` reads the record and passes the new value to
+  /// [#store].
   <R> R update(String id, Supplier<R> step) {
     return updates.run(id, step);
   }
@@ -156,7 +158,7 @@ public final class Links {
     records.change(KIND.replace(read, read.value().with(uploads)));
   }
 
-  /// Whether the maker of a link could make it at present.
+  /// Returns whether the link's creator would still be allowed to create it.
   boolean permitted(StoredLink link) {
     if (link.is(BundleRole.HEAD)) {
       return members(link).anyMatch(this::permitted);
@@ -190,7 +192,8 @@ public final class Links {
         : fileLinks.isDeleted(link);
   }
 
-  /// Returns the links that work, as a caller sees them. It checks no rights.
+  /// Returns the active links among those given, as the caller sees them. It doesn't check
+  /// permissions.
   public List<Link> working(Caller caller, List<FileLinks.FileLink> links) {
     return links.stream()
         .flatMap(link -> find(link.id()).stream())
@@ -209,8 +212,8 @@ public final class Links {
             .count();
   }
 
-  /// The upload links that have taken files into a folder that is still there, among the caller's
-  /// newest links.
+  /// Returns the caller's recent upload links that have received files, and whose folder still
+  /// exists.
   public List<Link> usedUploadLinks(Caller caller) {
     return uploadLinks(caller)
         .filter(row -> row.value().uploads().orElseThrow().files() > 0)
@@ -218,12 +221,12 @@ public final class Links {
         .toList();
   }
 
-  /// An upload link that has run out of room.
+  /// An upload link that has run out of space.
   ///
-  /// @param byQuota whether a quota leaves less than the link allows
+  /// @param byQuota whether a quota allows less than the link's own limits
   public record FullLink(Link link, Optional<Long> refusedMillis, boolean byQuota) {}
 
-  /// The upload links that have refused a file, or have no room although they have not expired.
+  /// Returns the upload links that have rejected a file, or that are full but haven't expired.
   public Stream<FullLink> fullUploadLinks(Caller caller) {
     return uploadLinks(caller)
         .flatMap(row -> {
@@ -249,7 +252,8 @@ public final class Links {
             row.value().uploads().isPresent() && permitted(row.value()) && !isDeleted(row.value()));
   }
 
-  /// Checks the caller's rights on what a request names.
+  /// Checks the caller's permissions on the requested file or folder, and returns it as a link
+  /// target.
   Target target(Caller caller, CreateLink request, Set<Right> given) {
     requireRights(caller, new KeyScope(request.bucket(), request.path()), given);
     return new Target(
@@ -294,7 +298,7 @@ public final class Links {
     return link;
   }
 
-  /// Makes a link for downloads, unless it has a recipient or takes uploads.
+  /// Creates a link. It is a download link unless it has a recipient or an upload allowance.
   Link create(
       Caller caller,
       CreateLink request,
@@ -303,8 +307,7 @@ public final class Links {
     StoredLink link = draft(caller, request, recipient, uploads);
     if (recipient.isPresent() || uploads.isPresent()) {
       records.requireFormat(
-          FeatureFormat
-              .INDEXES); // Release 0.2 would take it for a link that anyone downloads from.
+          FeatureFormat.INDEXES); // Release 0.2 would mistake it for a public download link.
     }
     String id = link.secret().id();
     List<RecordChange> changes = new ArrayList<>(fileLinks.creation(id, link));
@@ -319,7 +322,8 @@ public final class Links {
     return view(caller, new Row<>(id, 0, link));
   }
 
-  /// The key of a result is the id of its job, which tells a visitor nothing.
+  /// Returns a display name for a job result, whose key is a job id that means nothing to a
+  /// visitor.
   private Optional<String> resultName(CreateLink request) {
     if (!request.bucket().equals(BucketName.RESULTS)) {
       return Optional.empty();
@@ -485,8 +489,8 @@ public final class Links {
         items.stream().map(Row::key).toList());
   }
 
-  /// Returns the URL of a link, or nothing if its master key was taken out of the ring. The link
-  /// still works.
+  /// Returns a link's URL, or empty if the master key that wrapped its token has been removed from
+  /// the key ring. The link itself still works.
   private Optional<String> url(StoredLink link) {
     return Failures.emptyOn(
             ErrorCode.KEY_MISSING, () -> Token.unwrap(link.secret().wrapped(), parts.keys()))

@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The failures that a visitor of a link sees. They name nothing of the store.
+/// The errors that a link's visitor sees. They never reveal any name from the store.
 final class Refusals {
   private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
 
@@ -40,7 +40,7 @@ final class Refusals {
         ErrorCode.NO_SUCH_KEY, "file: it doesn't exist or was deleted: ask the sender");
   }
 
-  /// Runs a call to the store, and replaces the message of its failure.
+  /// Runs a call to the store, and replaces any error message that could reveal a name.
   static <T> T hidingNames(Supplier<T> call) {
     try {
       return call.get();

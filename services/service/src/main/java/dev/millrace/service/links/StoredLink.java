@@ -17,13 +17,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/// The record of a link, under its id.
+/// The catalog record of a link, keyed by its id.
 ///
 /// @param recipient present for a share with one account, which no token opens
-/// @param uploads present for a link that takes files
-/// @param role present for the records of a link to several files
-/// @param arrivals present once an upload link has got a name or a folder
-/// @param refusedMillis when it last had no room for a file; from format 11 on
+/// @param uploads present for an upload link
+/// @param role present for the records of a bundle
+/// @param arrivals present once an upload link has received a sender's name or a folder
+/// @param refusedMillis when the link last rejected a file for lack of space; from format 11 on
 record StoredLink(
     Secret secret,
     String userId,
@@ -49,9 +49,9 @@ record StoredLink(
   static final Kind<OfUser> BY_RECIPIENT =
       new Kind<>("link-to-user", OfUser.class, Kind.Access.GRANTS);
 
-  /// What a record is in a link to several files. See [Bundles].
+  /// A record's role in a link to several files. See [Bundles].
   enum BundleRole {
-    /// The record that the token opens. Its own target gives nothing.
+    /// The record that the token opens. Its own target is never served.
     HEAD,
     MEMBER
   }
@@ -65,17 +65,18 @@ record StoredLink(
   }
 
   record Secret(String hash, Token.Wrapped wrapped) {
-    /// The id of the link that it opens.
+    /// Returns the id of the link that this secret opens.
     String id() {
       return Token.idOf(hash);
     }
   }
 
-  /// What a link names.
+  /// The file or folder that a link points to.
   ///
-  /// @param bucketId the link does not lead into a later bucket of the same name
-  /// @param name what visitors see in place of the path's last part
-  /// @param suspendedOver the digest of the files that it gave, while a deletion suspends it
+  /// @param bucketId prevents the link from leading into a later bucket with the same name
+  /// @param name the name that visitors see instead of the last part of the path
+  /// @param suspendedOver while the link is suspended by a deletion, the digest of the files that
+  ///   it served
   record Target(
       BucketName bucket,
       long bucketId,
@@ -95,7 +96,7 @@ record StoredLink(
       return new Target(bucket, bucketId, path, version, Optional.of(other), suspendedOver);
     }
 
-    /// Returns the name that visitors see. That of a folder ends with `/`.
+    /// Returns the name that visitors see. A folder's name ends with `/`.
     String shownName() {
       return name.orElse(KeyPaths.name(bucket + "/" + path)) + (folder() ? "/" : "");
     }
@@ -105,7 +106,7 @@ record StoredLink(
     }
   }
 
-  /// What its maker can change.
+  /// The settings that the link's creator can change.
   record Terms(Optional<Long> expiresMillis, Optional<Long> limit, Optional<String> passwordHash) {}
 
   String indexKey(String id) {
@@ -123,7 +124,8 @@ record StoredLink(
             .isPresent();
   }
 
-  /// What the link gives. Its maker needs these rights, and that to share.
+  /// Returns the permissions that the link grants. Its creator needs all of them, plus permission
+  /// to share.
   Set<Right> rights() {
     return rights(recipient, uploads);
   }

@@ -14,8 +14,9 @@ import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
 import javax.crypto.Mac;
 
-/// The secret in the URL of a link: 128 random bits in hexadecimal. The catalog has its hash, to
-/// check it, and a copy that is wrapped by the master key, to show it to its maker again.
+/// The secret in a link's URL: 128 random bits in hexadecimal. The catalog stores a hash for
+/// checking it, and a copy wrapped with the master key so that the link's creator can see the URL
+/// again.
 final class Token {
   private static final HexFormat HEX = HexFormat.of();
   private static final int BYTES = 16;
@@ -26,7 +27,7 @@ final class Token {
 
   private final String text;
 
-  /// @param text as a visitor sent it
+  /// @param text the token as a visitor sent it
   Token(String text) {
     this.text = text;
   }
@@ -55,7 +56,7 @@ final class Token {
     return mac("link");
   }
 
-  /// The public name of the link.
+  /// Returns the link's public id.
   String id() {
     return idOf(hash());
   }
@@ -68,8 +69,8 @@ final class Token {
     return same(hash(), hash);
   }
 
-  /// Proves for some hours that a visitor knew the password. It depends on the password's salted
-  /// hash, which no visitor has.
+  /// Returns a pass, valid for 12 hours, that proves that a visitor knew the password. It is
+  /// derived from the password's salted hash, which visitors don't have.
   String pass(String passwordHash, long nowMillis) {
     return signed(passwordHash, Long.toString(nowMillis + PASS_MILLIS));
   }

@@ -35,19 +35,20 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Takes a visitor's files into the folder of an upload link.
+/// Stores a visitor's files in the folder of an upload link.
 ///
-/// A file is charged to the link before its first byte, so that uploads at the same time can't
-/// exceed the allowance together. The charge is given back when nothing was stored.
+/// A file is charged to the link before its first byte is read, so that concurrent uploads can't
+/// exceed the allowance together. The charge is refunded if nothing was stored.
 record UploadLink(
     Links links, String id, StoredLink.Target target, Allowance granted, Caller visitor)
     implements PublicLinks.Inbox {
   private static final int NAME_BYTES = 255;
 
-  /// A visitor can cause only one note for the owner in this time.
+  /// The minimum interval between rejections recorded for the link's owner.
   private static final Duration REFUSALS_APART = Duration.ofMinutes(10);
 
-  /// Separators, control characters, and the marks that reverse how a name reads.
+  /// Matches path separators, control characters, bidirectional text controls, and names made only
+  /// of dots and spaces.
   private static final Pattern BAD_NAME =
       Pattern.compile("[/\\\\\\p{Cc}\\x{202A}-\\x{202E}\\x{2066}-\\x{2069}]|^[. ]*$");
 
@@ -162,7 +163,7 @@ record UploadLink(
           Refusals.hidingNames(
               () -> links.parts().files().put(put, new SequenceInputStream(body, end)));
     } catch (MillraceException e) {
-      // A commit without an answer may have been executed.
+      // A commit that got no response may still have been executed.
       if (!end.passed || !e.code().isOutage()) {
         var _ = Refusals.hidingNames(() -> charge(-1, -sizeBytes));
       }
@@ -179,7 +180,7 @@ record UploadLink(
             "link-upload",
             link.subject(id, key.value().substring(target.path().length())));
     if (!sender.isEmpty()) {
-      // The file is stored, and has the name too.
+      // Ignore failures: the file is stored, and its metadata also has the sender's name.
       Failures.tolerating(
           EnumSet.allOf(ErrorCode.class), () -> remember(it -> it.withSender(sender)));
     }
@@ -204,8 +205,9 @@ record UploadLink(
     return BAD_NAME.matcher(name).find() || name.getBytes(UTF_8).length > NAME_BYTES;
   }
 
-  /// Numbers the outermost folder unless it is new or this upload's own. So a visitor adds nothing
-  /// to the folders that were there, which may have their own readers and rules.
+  /// Adds a number to the outermost folder's name unless the folder is new or belongs to this
+  /// upload. A visitor therefore never adds to an existing folder, which may have its own readers
+  /// and rules.
   private String ownFolder(String folder, String upload) {
     if (folder.isEmpty()) {
       return "";
@@ -243,7 +245,8 @@ record UploadLink(
         });
   }
 
-  /// A key without any version, so that a visitor's file never takes the place of a deleted one.
+  /// Returns a key that has no versions, so that a visitor's file never takes the place of a
+  /// deleted one.
   private ObjectKey unusedKey(String name) {
     for (int number = 1; ; number++) {
       var key = new ObjectKey(KeyPaths.numbered(target.path() + name, number));
@@ -270,8 +273,8 @@ record UploadLink(
         });
   }
 
-  /// Checks the link again just before the commit. An upload can take hours, in which the link may
-  /// be revoked, or the folder's name be given to another folder.
+  /// An empty stream, appended to the body, that checks the link again just before the commit. An
+  /// upload can take hours, during which the link may be revoked or the folder's name reused.
   @SuppressWarnings("InputStreamSlowMultibyteRead") // it has no bytes
   private static final class EndOfBody extends InputStream {
     private final UploadLink upload;

@@ -5,18 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The downloads of one link, and those that can still be resumed. A value.
+/// The download count of one link, and the downloads that can still be resumed. Immutable.
 ///
-/// A request that begins at the first byte is a new download. Any other request resumes the latest
-/// download of the same version by the same address, while that has bytes left. Otherwise it is a
-/// new download too.
+/// A request that starts at the first byte is a new download. Any other request resumes the latest
+/// download of the same version from the same address, provided that its byte budget isn't used up.
+/// Otherwise it is a new download too.
 ///
-/// A download may cost less than twice the size of its file, because bytes that were sent may not
-/// have arrived. When the whole file has been sent, only what may have been on its way can be
-/// fetched again. So ranges never give a second whole copy. The bytes of a request are charged
-/// before they are sent, and those that were not sent are given back.
+/// A download's budget is just under twice the file's size, because bytes that were sent may not
+/// have arrived. Once the whole file has been sent, only the amount that may have been in flight
+/// can be fetched again. Range requests therefore never yield a second complete copy. A request's
+/// bytes are charged before they are sent, and unsent bytes are refunded.
 ///
-/// @param resumable oldest first
+/// @param resumable the resumable downloads, oldest first
 record Usage(long downloads, List<Download> resumable) {
   static final Usage NONE = new Usage(0, List.of());
 
@@ -25,14 +25,15 @@ record Usage(long downloads, List<Download> resumable) {
 
   static final int MAX_RESUMABLE = 64;
 
-  /// This is more than the socket buffers of both ends hold.
+  /// An upper bound for the data in the socket buffers at both ends.
   private static final long IN_FLIGHT_BYTES = 16 << 20;
 
   /// A client that resumes has received at least a packet, or half of a smaller file.
   private static final long ARRIVED_BYTES = 1024;
 
-  /// @param number its place among the downloads of the link, from 1
-  /// @param complete whether as many bytes as the file has were sent, up to the end of a request
+  /// @param number the download's sequence number within the link, starting at 1
+  /// @param complete whether a request has finished after at least the file's size had been sent in
+  ///   total
   record Download(
       long number,
       String address,
@@ -54,16 +55,17 @@ record Usage(long downloads, List<Download> resumable) {
   /// A request for a part of a version.
   record Request(String address, String version, long sizeBytes, ByteRange.Resolved part) {}
 
-  /// The usage after a request was let in.
+  /// The result of admitting a request, including the updated usage.
   ///
-  /// @param number of the download that it belongs to
+  /// @param number the number of the download that the request belongs to
   record Admission(Usage usage, long number, boolean resumed) {}
 
   Usage {
     resumable = List.copyOf(resumable);
   }
 
-  /// Charges a request. The caller refuses it when it is not a resumption and the limit is reached.
+  /// Charges a request. The caller must refuse it if it isn't a resumption and the limit has been
+  /// reached.
   Admission admit(Request request, long nowMillis) {
     List<Download> open = new ArrayList<>(open(nowMillis));
     long length = request.part().length();
@@ -95,12 +97,12 @@ record Usage(long downloads, List<Download> resumable) {
     return new Admission(new Usage(number, open), number, false);
   }
 
-  /// One more download that can't be resumed.
+  /// Counts one more download, which can't be resumed.
   Usage plusOne() {
     return new Usage(downloads + 1, resumable);
   }
 
-  /// The usage after a request has ended.
+  /// Returns the usage after a request has finished, refunding its unsent bytes.
   Usage settle(long number, long unsentBytes, long nowMillis) {
     return new Usage(
         downloads,

@@ -17,10 +17,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 
-/// Moves keys in a cluster before format 10. It copies their current versions, lets the records
-/// follow, and only then deletes the old names. After a failure a file may have both names.
+/// Moves keys in a cluster that is below format 10. It copies their current versions, updates the
+/// dependent records, and only then deletes the old names. After a failure, a file may exist under
+/// both names.
 final class CopyingMove {
-  /// Changes that are sent at the same time share a commit of the catalog.
+  /// The number of concurrent changes. Concurrent changes share one catalog commit.
   private static final int AT_ONCE = 16;
 
   private final Catalog catalog;
@@ -31,7 +32,7 @@ final class CopyingMove {
     this.files = parts.guard().files(move.unchecked());
   }
 
-  /// @param keys that go to one bucket
+  /// @param keys keys that all move to the same bucket
   void run(List<SourceKey> keys, Consumer<List<MovedKey>> follow) {
     List<SourceKey> live = keys.stream().filter(SourceKey::live).toList();
     QuotaCheck.requireRoom(
@@ -56,7 +57,8 @@ final class CopyingMove {
     return new MovedKey(key.from(), to, true, Map.of(key.newest().version(), copy.id()));
   }
 
-  /// A file that another request has changed or removed meanwhile is left out.
+  /// Applies a change to each key, skipping files that another request has changed or removed in
+  /// the meantime.
   private static <T> List<T> each(List<SourceKey> keys, Function<SourceKey, T> change) {
     return keys.stream()
         .gather(

@@ -13,13 +13,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 
-/// Extends a move and its plan to the results of its files, through any chain of rules.
+/// Extends a move and its plan to the results derived from its files, through any chain of rules.
 /// Thread-safe.
 record DerivedMoves(MoveParts parts) {
-  /// The names of a move are stored in one record.
+  /// Limits the total size of a move's names, which must fit into one record.
   private static final int NAME_BYTES = RecordChange.VALUE_BYTES / 2;
 
-  /// The move with the results that can go along. The participants name the others in their plans.
+  /// Returns the move extended with the results that can move too. The participants report the
+  /// other results in their plans.
   Move addTo(Move move) {
     List<Renamed> all = new ArrayList<>(move.renames());
     long bytes = all.stream().mapToLong(DerivedMoves::bytes).sum();
@@ -49,7 +50,8 @@ record DerivedMoves(MoveParts parts) {
     return new Move(move.caller(), renames, move.leaveRights(), move.skips(), move.cutoff());
   }
 
-  /// A result that is locked, for example, does not hold its file back.
+  /// Returns whether a result can be moved. One that can't, for example because it is locked,
+  /// doesn't prevent its file from moving.
   private boolean canMove(Move move, Renamed result) {
     return Failures.tolerating(
         Failures.USER_ERRORS,
@@ -58,7 +60,8 @@ record DerivedMoves(MoveParts parts) {
                 .add(result, false));
   }
 
-  /// Adds the effects of the moves that will follow this one. The caller has no choice in these.
+  /// Adds the effects of the moves that this one will trigger later. The caller has no control over
+  /// those moves.
   void foresee(Move move, Set<Effect> effects) {
     parts.participants().stream()
         .flatMap(it -> it.consequences(move))

@@ -8,13 +8,14 @@ import dev.millrace.records.move.Move;
 import java.util.List;
 import java.util.Optional;
 
-/// A move that has begun and not ended, under its id.
+/// The record of a move that is in progress, keyed by the move's id.
 ///
-/// @param untilMillis of the newest version that it has seen. A file that was first stored later is
-///   the next user of the name, and stays
-/// @param occupied whether any target had a file when it began
-/// @param asked how many renames the caller has named. The files of the others are not counted
-/// @param cutoff of the confirmed preview, if there was one
+/// @param untilMillis the time of the newest version that the move saw. A file first stored after
+///   that is a new file that reuses the name, and isn't moved
+/// @param occupied whether any target already had a file when the move started
+/// @param asked the number of renames that the caller requested. Files moved by the additional
+///   renames aren't counted
+/// @param cutoff the cutoff of the confirmed preview, if there was one
 record MoveOrder(
     String account,
     String address,

@@ -12,11 +12,13 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/// What moves are built on.
+/// The dependencies of the move classes.
 ///
-/// @param callers the caller that an account is at present; empty when it is disabled or removed
-/// @param erasing whether an erasure is under way. It searches by names, so no key may move
-/// @param participants in the order in which they follow
+/// @param callers returns an account's current identity and permissions, or empty if it is disabled
+///   or removed
+/// @param erasing tests whether an erasure is in progress. Erasures search by name, so no key may
+///   move during one
+/// @param participants the participants, in the order in which they are called
 public record MoveParts(
     Catalog catalog,
     Guard guard,

@@ -31,7 +31,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Reads all keys of a move once, and refuses it before anything has changed. Not thread-safe.
+/// Reads all keys of a move once, so that an impossible move is rejected before anything has
+/// changed. Not thread-safe.
 final class MovePrecheck {
   private static final int MAX_RENAMES = 1000;
   private static final int NAMED_CONFLICTS = 100;
@@ -63,7 +64,8 @@ final class MovePrecheck {
     this.withHistories = withHistories;
   }
 
-  /// Refuses names that no move can have. It reads nothing.
+  /// Rejects source and destination names that are never valid for a move. It doesn't read the
+  /// catalog.
   static void checkNames(List<Renamed> renames) {
     if (renames.isEmpty() || renames.size() > MAX_RENAMES) {
       throw MillraceException.invalid(
@@ -113,10 +115,10 @@ final class MovePrecheck {
     return MillraceException.invalid(Text.printable(what.toString()) + ": " + why);
   }
 
-  /// Checks one rename. Fails with NO_SUCH_BUCKET, NO_SUCH_KEY, INVALID_KEY, and the refusals of
-  /// [ObjectCommand.Move].
+  /// Checks one rename. Fails with `NO_SUCH_BUCKET`, `NO_SUCH_KEY`, `INVALID_KEY`, or any error
+  /// that [ObjectCommand.Move] would raise.
   ///
-  /// @param asked false for what goes along, whose files are not counted
+  /// @param asked false for a rename that was added automatically, whose files aren't counted
   void add(Renamed rename, boolean asked) {
     Bucket source = catalog.query(new CatalogQuery.GetBucket(rename.from().bucket()));
     Bucket target = catalog.query(new CatalogQuery.GetBucket(rename.to().bucket()));
@@ -182,7 +184,7 @@ final class MovePrecheck {
     }
   }
 
-  /// Returns what its history takes of a quota.
+  /// Adds a key to the totals, and returns how much quota its history uses.
   private StorageUse count(SourceKey key, boolean asked) {
     if (asked && key.isFile()) {
       files++;
@@ -214,7 +216,7 @@ final class MovePrecheck {
     }
   }
 
-  /// What a person can't see at the targets: the deleted files.
+  /// Returns warnings about deleted files at the destinations, which the user can't see.
   List<Effect> effects() {
     List<String> texts = new ArrayList<>();
     if (joinCount > 0) {
@@ -243,14 +245,15 @@ final class MovePrecheck {
         .ifPresent(maker -> growth.merge(maker, change, StorageUse::plus));
   }
 
-  /// Fails with QUOTA_EXCEEDED when the move would stop halfway for lack of room.
+  /// Fails with `QUOTA_EXCEEDED` if the move would run out of quota halfway.
   void requireRoom() {
     var quotas = new QuotaRecords(catalog::query);
     growth.forEach(
         (scope, change) -> quotas.quota(scope).require(scope, quotas.use(scope), change));
   }
 
-  /// Refuses a merge, a conflict or a join of histories for which the request has no answer.
+  /// Rejects the move if it would merge folders, hit a conflict or join histories, and the request
+  /// doesn't say how to handle that.
   void requireAnswers(MoveOperations.Request request) {
     if (merged.isPresent() && !request.merge()) {
       throw invalid(merged.get(), "it already exists: choose another name, or merge the folders");

@@ -4,11 +4,11 @@ import dev.millrace.client.operation.MoveOperations.Progress;
 import dev.millrace.records.Kind;
 import java.util.Optional;
 
-/// How far a [MoveOrder] is, under the same id. Each step replaces it in the commit of its keys, so
-/// only one of two gateways can take that step.
+/// The progress of a [MoveOrder], stored under the same id. Each step replaces this record in the
+/// same commit that moves its keys, so two gateways can't both take the same step.
 ///
-/// @param next the index of the rename that is under way
-/// @param after the last key that is done of it
+/// @param next the index of the rename in progress
+/// @param after the last finished key of that rename
 record MoveState(
     String account,
     int next,
@@ -29,7 +29,7 @@ record MoveState(
     return with(movedFiles, leftFiles, progress.problem().or(() -> problem), endedMillis);
   }
 
-  /// Returns the state after a failure that concerns all further files.
+  /// Returns the state after a failure that affects all remaining files.
   MoveState stopped(int renames, String why) {
     long rest = Math.max(0, progress.totalFiles() - progress.files() - progress.leftFiles());
     return with(0, rest, Optional.of(why), endedMillis).at(renames, Optional.empty());

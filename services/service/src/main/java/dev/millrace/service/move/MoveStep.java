@@ -32,16 +32,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// One step of a move: it commits the next keys together with what follows them, and with the new
-/// [MoveState]. So every file has one name at every moment, and any gateway can take the next step.
-/// Not thread-safe.
+/// One step of a move. It moves the next batch of keys in a single commit, together with their
+/// dependent records and the new [MoveState]. Every file therefore has exactly one name at all
+/// times, and any gateway can take the next step. Not thread-safe.
 final class MoveStep {
-  /// A larger command would delay the other writers.
+  /// Limits the size of a batch, because a larger command would delay other writers.
   private static final int KEYS = 500;
 
   private static final int VERSIONS = 5000;
 
-  /// How often a single key is tried while others change it.
+  /// The number of attempts for a single key that others keep changing.
   private static final int ATTEMPTS = 20;
 
   private static final int NAMED_FILES = 10;
@@ -89,7 +89,8 @@ final class MoveStep {
     }
   }
 
-  /// Why a participant refuses. That ends the move, because it would otherwise be tried for ever.
+  /// Runs a participant's hook, and returns the reason if it refuses. A refusal ends the move,
+  /// which would otherwise be retried forever.
   private static Optional<String> refusal(Runnable hook) {
     try {
       hook.run();
@@ -110,7 +111,8 @@ final class MoveStep {
     records.change(MoveState.KIND.replace(row, row.value().stopped(order.renames().size(), why)));
   }
 
-  /// A refusal halves the batch, until it is known which key has caused it.
+  /// Moves the next batch. If the batch is rejected, it is halved until the responsible key is
+  /// found.
   private void advance(Move move) {
     Optional<String> refused =
         row.value().begun()
@@ -152,7 +154,7 @@ final class MoveStep {
     return key.isFile() && order.renames().indexOf(key.rename()) < order.asked();
   }
 
-  /// The next keys that go from one bucket to one bucket.
+  /// The next keys to move, which all have the same source bucket and the same destination bucket.
   private final class Batch {
     private final Move move;
     private final List<SourceKey> keys = new ArrayList<>();
@@ -182,7 +184,8 @@ final class MoveStep {
               && keys.getFirst().rename().to().bucket().equals(rename.to().bucket()));
     }
 
-    /// @param mayConflict whether to look at the new names first. The catalog checks them anyway
+    /// @param mayConflict whether to check the destinations for existing files first. The catalog
+    ///   checks them in any case
     void commit(boolean mayConflict) {
       List<Optional<Listed>> occupants =
           mayConflict
@@ -253,7 +256,7 @@ final class MoveStep {
           : Optional.empty();
     }
 
-    /// The top of a bucket needs no marker.
+    /// Deletes the marker of a folder that becomes the root of a bucket, which needs no marker.
     private void deleteMarker(SourceKey key) {
       if (key.live() && key.newest().folderMarker()) {
         var _ =

@@ -45,14 +45,14 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Answers the operations that move files and folders. A request takes the steps of its move for a
-/// second, so a small move ends in it. [Duty#MOVES] finishes those that no request advances.
-/// Thread-safe. See decision 137.
+/// Implements the operations that move files and folders. A request works on its move for up to a
+/// second, so a small move finishes within the request. [Duty#MOVES] finishes moves that no request
+/// is advancing. Thread-safe. See decision 137.
 public final class Moves {
   private static final Duration SLICE = Duration.ofSeconds(1);
   private static final Duration RETENTION = Duration.ofMinutes(10);
 
-  /// [Moved#next]: the id of a move, and the files that were reported so far.
+  /// The format of [Moved#next]: the move's id, and the number of files reported so far.
   private static final Pattern NEXT = Pattern.compile("move:([0-9a-f]{32}):(\\d{1,18})");
 
   private final MoveParts parts;
@@ -60,7 +60,7 @@ public final class Moves {
   private final Versions versions;
   private final DerivedMoves derived;
 
-  /// The states as the last run of the duty saw them.
+  /// The move states that the last run of the background task saw.
   private volatile Set<Row<MoveState>> seen = Set.of();
 
   public Moves(MoveParts parts) {
@@ -88,9 +88,9 @@ public final class Moves {
     handlers.add(MoveOperations.MOVE, this::moveOne);
   }
 
-  /// Moves for the store's own work, without a check of rights, and waits for the end. Folders
-  /// merge, and a file whose new name is taken stays. Fails with NO_SUCH_KEY for a source without a
-  /// version.
+  /// Performs a move for the store's own purposes, without permission checks, and waits for it to
+  /// finish. Folders are merged, and a file whose new name is taken is skipped. Fails with
+  /// `NO_SUCH_KEY` if a source has no versions.
   public Progress moveNow(Caller caller, List<Renamed> renames) {
     Progress progress =
         begin(caller, new Request(renames, true, Optional.of(OnConflict.SKIP), false));
@@ -131,7 +131,8 @@ public final class Moves {
     }
   }
 
-  /// Tags move with their versions. They are looked up only where a policy is about them.
+  /// Returns whether a policy may forbid moving the files' tags, which move with their versions.
+  /// Tags are looked up only if a policy concerns them.
   private boolean deniesTags(Caller caller, Renamed rename) {
     DenyCheck denials = parts.guard().denials();
     return (denials.mayDeny(caller, GET_OBJECT_TAGGING, rename.from())
@@ -145,7 +146,8 @@ public final class Moves {
                     && !version.stored().details().tags().isEmpty());
   }
 
-  /// A rule at the target could end the versions, so moving them counts as destroying them.
+  /// Checks the permissions for one rename. A rule at the destination could expire the versions, so
+  /// moving them counts as destroying them.
   private static void requireRights(RightCheck rights, Caller caller, Renamed rename) {
     rights.require(caller, Right.READ, rename.from().bucket(), rename.from().path());
     rights.requireDestroy(caller, rename.from().bucket(), rename.from().path());
@@ -243,10 +245,10 @@ public final class Moves {
         .count();
   }
 
-  /// Works on the moves that have one of these names, since no node may be running to finish them.
-  /// BUSY when one goes on.
+  /// Advances any unfinished moves that overlap these renames, because no node may be running to
+  /// finish them. Fails with `BUSY` if one still isn't finished.
   ///
-  /// @return the progress of the caller's own move of exactly these names
+  /// @return the progress of the caller's own move, if it already covers these renames
   private Optional<Progress> awaitOthers(Caller caller, List<Renamed> renames) {
     for (Row<MoveOrder> row : records.all(MoveOrder.KIND, "")) {
       MoveOrder order = row.value();
@@ -283,7 +285,7 @@ public final class Moves {
     return state.value().progress();
   }
 
-  /// Returns false when someone else has taken the step, or the move has ended.
+  /// Takes one step. Returns false if someone else took it, or if the move has finished.
   private boolean step(Row<MoveState> state) {
     requireNoErasure();
     return records
@@ -310,8 +312,9 @@ public final class Moves {
         "move: no such move, or it ended long ago: check where its files are now");
   }
 
-  /// The steps of [Duty#MOVES], for the moves that have stood still since the last call. Each ends
-  /// as soon as a request takes its move over. It also forgets old results.
+  /// Returns the steps of [Duty#MOVES]: one for each move that has made no progress since the last
+  /// call. A step stops as soon as a request takes over its move. This method also deletes the
+  /// state of moves that finished a while ago.
   public Map<String, Runnable> stalled() {
     Set<Row<MoveState>> before = seen;
     seen = Set.copyOf(records.all(MoveState.KIND, ""));
@@ -338,7 +341,8 @@ public final class Moves {
     }
   }
 
-  /// A node of release 0.3 gives a key as [Moved#next]. Its move goes on as a merge.
+  /// Moves a single file or folder. A node of release 0.3 returns a key as [Moved#next], and such a
+  /// move continues as a merge.
   private Moved moveOne(Caller caller, MoveOperations.Move request) {
     Matcher next = NEXT.matcher(request.after().orElse(""));
     if (next.matches()) {

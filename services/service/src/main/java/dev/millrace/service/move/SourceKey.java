@@ -22,15 +22,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// A key that a rename covers, with its history.
+/// A key that a rename covers, with its version history.
 ///
-/// @param history newest first
+/// @param history the key's versions, newest first
 record SourceKey(Renamed rename, List<Listed> history) {
-  /// Lookups that are sent at the same time share a round of the catalog.
+  /// Concurrent lookups share a round trip to the catalog.
   private static final int AT_ONCE = 32;
 
-  /// The keys of a rename that follow a key. The stream reads one page at a time. Of an overlong
-  /// history it keeps just enough to show that.
+  /// Streams the keys of a rename that come after `after`, reading one page at a time. A history
+  /// that is too long to move is truncated to just over the limit.
   static Stream<SourceKey> of(Versions versions, Renamed rename, Optional<String> after) {
     Iterator<Listed> rest = versions.list(rename.from(), true, after).iterator();
     Deque<Listed> ahead = new ArrayDeque<>();
@@ -53,14 +53,16 @@ record SourceKey(Renamed rename, List<Listed> history) {
         .map(history -> new SourceKey(rename, history));
   }
 
-  /// The current file at the new name of each key. Keys of deleted files replace none.
+  /// Returns the current file, if any, at each key's new name. The key of a deleted file never
+  /// replaces anything.
   static List<Optional<Listed>> occupants(Versions versions, List<SourceKey> keys) {
     return keys.stream()
         .gather(Gatherers.mapConcurrent(AT_ONCE, key -> key.occupant(versions)))
         .toList();
   }
 
-  /// The new names at which a deleted file and another file would get one history.
+  /// Returns the new names at which the histories of a deleted file and another file would be
+  /// merged.
   static List<KeyScope> joins(Versions versions, List<SourceKey> keys) {
     return keys.stream()
         .gather(Gatherers.mapConcurrent(AT_ONCE, key -> key.join(versions)))
@@ -104,7 +106,8 @@ record SourceKey(Renamed rename, List<Listed> history) {
     return !newest().deleteMarker();
   }
 
-  /// Whether the key counts as a file for a person.
+  /// Returns whether a user would see this key as a file, as opposed to a folder marker or a
+  /// deleted file.
   boolean isFile() {
     return live() && !newest().folderMarker();
   }
@@ -114,8 +117,8 @@ record SourceKey(Renamed rename, List<Listed> history) {
     return occupant.isPresent() && !(occupant.get().folderMarker() && newest().folderMarker());
   }
 
-  /// Whether the key is a part of an analysis whose report has a conflict. It must then stay too,
-  /// or it would become a part of the other analysis.
+  /// Returns whether the key is part of an analysis result whose report has a conflict. The key
+  /// must then stay too, or it would become part of the other analysis.
   boolean belongsToSkippedReport(Versions versions) {
     String path = from().path();
     String folder = AnalysisResults.folderOf(path);
@@ -133,8 +136,8 @@ record SourceKey(Renamed rename, List<Listed> history) {
     return KeyScope.of(rename.from().bucket(), newest().key());
   }
 
-  /// Returns the new name. Fails with INVALID_KEY when the name would be too long. The marker of a
-  /// folder that becomes the top of a bucket gets the empty path.
+  /// Returns the new name, or fails with `INVALID_KEY` if it would be too long. The marker of a
+  /// folder that becomes the root of a bucket gets the empty path.
   KeyScope to() {
     return from().moved(rename.from(), rename.to());
   }

@@ -37,14 +37,14 @@ import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Destroys the versions whose time is over. A step looks only at the keys that are due or have
-/// changed, and once at all keys of a bucket whose rule is new. One process of a cluster runs it.
-/// It stays correct when two do.
+/// Destroys versions that have expired under a keep rule. A step examines only the keys that are
+/// due or have changed, and scans a whole bucket once when its rule is new. One process per cluster
+/// runs it, but it remains correct if two do.
 public final class Expiry {
   private static final Logger LOG = LoggerFactory.getLogger(Expiry.class);
   private static final int PAGE_KEYS = 200;
 
-  /// The catalog commits the commands of these in one batch.
+  /// The number of keys examined concurrently. The catalog commits their commands in one batch.
   private static final int KEYS_AT_ONCE = 16;
 
   private final Catalog catalog;
@@ -54,10 +54,10 @@ public final class Expiry {
   private final long periodMillis;
   private final Supplier<Set<VersionId>> inUse;
 
-  /// @param clock must not follow a clock that is ahead for a short time
-  /// @param period what one request is worth
-  /// @param inUse the inputs of jobs that have not ended, which stay. Called only when something is
-  ///   due
+  /// @param clock must not follow a system clock that is briefly ahead
+  /// @param period how long one request keeps a version
+  /// @param inUse supplies the inputs of unfinished jobs, which are kept. It is called only when
+  ///   something is due
   public Expiry(
       Catalog catalog, Clock clock, IdSource ids, Duration period, Supplier<Set<VersionId>> inUse) {
     this.catalog = catalog;
@@ -68,10 +68,10 @@ public final class Expiry {
     this.inUse = inUse;
   }
 
-  /// Does all that is due.
+  /// Expires everything that is due.
   ///
-  /// @return false in a cluster whose upgrade is not finished. It has no rules and no counts, and
-  ///   the caller must remove its results
+  /// @return false in a cluster whose upgrade isn't finished. Such a cluster has no rules or
+  ///   request counts, so the caller must remove old results itself
   public boolean step() {
     if (!Failures.tolerating(ErrorCode.UNSUPPORTED, this::adoptPeriod)) {
       return false;
@@ -89,7 +89,8 @@ public final class Expiry {
     return true;
   }
 
-  /// Begins the index of the results at the first step. With another period, all ends change.
+  /// Starts indexing the results bucket on the first step. If the period has changed, all expiry
+  /// times change, so the affected buckets are scanned again.
   private void adoptPeriod() {
     var period = new Period(periodMillis);
     if (records.get(PERIOD, "").filter(row -> row.value().equals(period)).isPresent()) {
@@ -105,8 +106,10 @@ public final class Expiry {
     records.change(PERIOD.put("", period));
   }
 
-  /// @param due whether a record is; so are all before it
-  /// @param name `BUCKET/KEY` from the key of a record
+  /// Examines the keys that an index lists, and returns the number of versions destroyed.
+  ///
+  /// @param due tests whether a record is due, in which case all earlier records are too
+  /// @param name extracts `BUCKET/KEY` from a record's key
   private long lookAt(
       KeyExpiry keys, Kind<Mark> kind, Predicate<String> due, UnaryOperator<String> name) {
     long destroyed = 0;
@@ -129,7 +132,7 @@ public final class Expiry {
     return destroyed;
   }
 
-  /// Marks the keys that have a version with an end as changed.
+  /// Scans a bucket, and marks each key that has an expiring version as changed.
   private void survey(Row<Survey> first) {
     Optional<Row<Survey>> next = Optional.of(first);
     while (next.isPresent() && !Thread.currentThread().isInterrupted()) {
@@ -154,7 +157,7 @@ public final class Expiry {
             new CatalogQuery.ListObjects(new ListRequest(bucket, "", "", true, after, PAGE_KEYS)));
     List<RecordChange> changes = new ArrayList<>();
     for (Listed listed : page.entries()) {
-      // The older versions of the last key are skipped with it.
+      // The next page skips the last key's older versions, so always mark that key.
       boolean last = page.next().isPresent() && listed.equals(page.entries().getLast());
       if (rule.get().value().byRequests() || !listed.current() || listed.deleteMarker() || last) {
         changes.add(CHANGED.put(RetentionRecords.name(bucket, listed.key()), new Mark()));

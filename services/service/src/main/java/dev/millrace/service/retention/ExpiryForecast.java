@@ -13,21 +13,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Says what the rules of retention would remove now, and changes nothing.
+/// Reports what the retention rules would remove now, without changing anything.
 public final class ExpiryForecast {
 
   private ExpiryForecast() {}
 
-  /// The period of a request that was in force at the last step of [Expiry].
+  /// Returns the retention period per request that was in force at the last step of [Expiry].
   public static Optional<Duration> period(Catalog catalog) {
     return new Records(catalog)
         .get(RetentionRecords.PERIOD, "")
         .map(row -> Duration.ofMillis(row.value().millis()));
   }
 
-  /// One sentence for each bucket and kind of rule under which something is due.
+  /// Returns one sentence for each bucket and kind of rule under which something is due.
   ///
-  /// @param period `compute.keep-results`
+  /// @param period the value of `compute.keep-results`
   public static List<String> of(Catalog catalog, Clock clock, IdSource ids, Duration period) {
     var records = new Records(catalog);
     long now = clock.currentMillis();

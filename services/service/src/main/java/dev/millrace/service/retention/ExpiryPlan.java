@@ -6,22 +6,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// What to do with the versions of one key.
+/// The result of applying a keep rule to the versions of one key.
 ///
-/// @param destroy oldest first, so that an interrupted run uncovers no older version
-/// @param hide whether the current version ends while an older one stays. A delete marker must then
-///   take its place, or the older one would become current
-/// @param nextMillis when the next of the remaining versions ends
+/// @param destroy the entries to destroy, oldest first, so that an interrupted run never exposes an
+///   older version
+/// @param hide whether the current version expires while an older one stays. A delete marker must
+///   then take its place, or the older version would become current
+/// @param nextMillis when the next of the remaining versions expires
 record ExpiryPlan(List<Listed> destroy, boolean hide, Optional<Long> nextMillis) {
   /// A version or delete marker in the history of its key.
   ///
   /// @param replacedMillis when the next newer one was added; absent for the current one
   record Entry(Listed listed, Optional<Long> replacedMillis) {}
 
-  /// A delete marker goes when nothing is left below it.
+  /// Plans the expiry of one key. A delete marker is removed when no older version remains.
   ///
-  /// @param history newest first, down to the oldest one
-  /// @param end when a version ends; absent for never
+  /// @param history the key's entries, from the newest to the oldest
+  /// @param end returns when a version expires, or empty if it never does
   static ExpiryPlan of(List<Entry> history, Function<Entry, Optional<Long>> end, long nowMillis) {
     List<Listed> destroy = new ArrayList<>();
     List<Long> later = new ArrayList<>();

@@ -18,8 +18,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
-/// Reads versions and delete markers, each with the time at which it was replaced. When the last
-/// version of a page is destroyed meanwhile, its key begins again with the current version.
+/// Reads versions and delete markers, each with the time at which it was replaced. If the last
+/// version of a page is destroyed concurrently, that key's history restarts from its current
+/// version.
 final class History {
   /// Most keys have few versions, and the rest of a page belongs to other keys.
   private static final int FIRST_PAGE_ENTRIES = 8;

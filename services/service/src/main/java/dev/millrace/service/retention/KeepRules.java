@@ -52,12 +52,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The operations of retention. Thread-safe.
+/// Implements the retention operations: showing and setting a bucket's keep rule, explaining when a
+/// version expires, and keeping a version longer. Thread-safe.
 public final class KeepRules {
   private static final Duration MIN_TIME = Duration.ofSeconds(1);
   private static final Duration MAX_TIME = Duration.ofDays(36_500);
 
-  /// The buckets of Millrace itself whose versions end by their age.
+  /// The system buckets whose versions expire by age.
   static final Set<BucketName> OF_JOBS =
       Set.of(
           BucketName.RESULTS,
@@ -194,8 +195,8 @@ public final class KeepRules {
         && catalog.query(new CatalogQuery.GetBucket(stored.bucket())).settings().replaces();
   }
 
-  /// An expiry that has read the count before fails, or has destroyed the version, which the last
-  /// step then says.
+  /// Keeps a version until a given time. A concurrent expiry that read the old count either fails
+  /// or has already destroyed the version, which the final call to `why` then reports.
   private Why keep(Caller caller, RetentionOperations.KeepVersion request) {
     BucketName bucket = request.bucket();
     ObjectKey key = request.key();
@@ -205,7 +206,7 @@ public final class KeepRules {
       refuseSystem(bucket);
     }
     if (!ruleOf(bucket).byRequests()) {
-      // No download would prolong its life, so this overrides the rule.
+      // Downloads don't extend retention in this bucket, so keeping a version overrides the rule.
       rights.require(caller, Right.DELETE, bucket, "");
     }
     if (request.untilMillis() > clock.currentMillis() + MAX_TIME.toMillis()) {

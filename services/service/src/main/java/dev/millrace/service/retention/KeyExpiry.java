@@ -33,16 +33,16 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the rules to single keys, during one step of [Expiry]. Thread-safe.
+/// Applies keep rules to individual keys during one step of [Expiry]. Thread-safe.
 ///
-/// Each destroying command holds three conditions: the rule, the version's count of requests and
-/// the key's current version are as they were read. So whatever races with expiry either comes
-/// first and is respected, or finds the version gone.
+/// Each destroy command has three conditions: the rule, the version's request count and the key's
+/// current version must be unchanged since they were read. An operation that races with expiry
+/// therefore either comes first and is respected, or finds that the version is gone.
 final class KeyExpiry {
   /// A longer history is handled in parts, the oldest first.
   private static final int WINDOW_ENTRIES = 5_000;
 
-  /// The wait for a version that is due, but locked or read by a job: one hour.
+  /// How long to postpone a version that is due, but is locked or being read by a job: one hour.
   private static final long IN_USE_MILLIS = 3_600_000L;
 
   private static final int ORPHANS_AT_ONCE = 500;
@@ -71,12 +71,12 @@ final class KeyExpiry {
     this.inputsOfJobs = inputsOfJobs;
   }
 
-  /// Destroys what is due, and enters the key's next end into the index. After a conflict the
-  /// record that led here stays, so the next step looks again.
+  /// Destroys a key's expired versions, and adds its next expiry time to the index. After a
+  /// conflict the triggering record is kept, so the next step tries again.
   ///
   /// @param name `BUCKET/KEY`
-  /// @param done deletes the record that led here
-  /// @return how many versions and delete markers were destroyed
+  /// @param done the change that deletes the triggering record
+  /// @return the number of versions and delete markers destroyed
   long look(String name, RecordChange done) {
     int slash = name.indexOf('/');
     var evaluation =
@@ -93,7 +93,7 @@ final class KeyExpiry {
     return inUse.contains(version);
   }
 
-  /// The state of one look at one key.
+  /// The state for examining one key once.
   private final class Evaluation {
     private final BucketName bucket;
     private final ObjectKey key;
@@ -110,8 +110,9 @@ final class KeyExpiry {
       this.key = key;
     }
 
-    // The order of the reads matters. A count that is read before the history and has no version in
-    // it is an orphan. A rule that is read after it is not that of an earlier bucket.
+    // The order of the reads matters. Counts are read before the history, so a count without a
+    // matching version is an orphan. The rule is read after the history, so it can't belong to an
+    // earlier bucket.
     void run(RecordChange done) {
       records
           .all(COUNTS, RetentionRecords.countPrefix(bucket, key))
@@ -156,7 +157,7 @@ final class KeyExpiry {
       return true;
     }
 
-    /// @return when to look again
+    /// @return when to examine the key again
     private Optional<Long> expire(Row<Rule> rule) {
       lockable = catalog.query(new CatalogQuery.GetBucket(bucket)).settings().objectLock();
       ExpiryPlan plan =
@@ -175,7 +176,8 @@ final class KeyExpiry {
       return truncated && destroyed > 0 ? Optional.of(nowMillis + 1) : plan.nextMillis();
     }
 
-    /// Puts a delete marker above the current version. Checking its count writes the count again.
+    /// Adds a delete marker above the current version. Checking the version's count rewrites the
+    /// count record, so it has to be read again.
     private void hide(Row<Rule> rule, Listed listed) {
       String name = countKey(listed);
       Row<Count> count = counts.get(name);

@@ -34,19 +34,19 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 
-/// Applies the lifecycle rules of all buckets. A step reads the versions under the prefixes of the
-/// rules. Each delete holds only while the key's current version is the one that was read, and the
-/// catalog keeps what is locked. One process of a cluster runs it. It stays correct when two do.
-/// Not thread-safe.
+/// Applies the S3 lifecycle rules of all buckets. A step reads the versions under the rules'
+/// prefixes. Each delete is conditional on the key's current version being unchanged, and the
+/// catalog refuses to delete locked versions. One process per cluster runs it, but it remains
+/// correct if two do. Not thread-safe.
 ///
-/// Versions become due at the beginning of a day, so each bucket has a pass then, and one when its
-/// rules change. Further passes find only what has changed since, and are rationed.
+/// Versions become due at the start of a day, so each bucket gets a pass then, and another when its
+/// rules change. Further passes find only what has changed since, and are rate-limited.
 public final class LifecycleExpiry {
   /// The catalog commits this many deletes in one batch.
   private static final int AT_ONCE = 64;
 
-  /// After a pass, a bucket is skipped for this many times as long, but not beyond the end of the
-  /// day.
+  /// After a pass, a bucket is skipped for this multiple of the pass's duration, but not beyond the
+  /// end of the day.
   private static final int REST_FACTOR = 100;
 
   private final Map<Row<StoredBucketRules.Lifecycle>, Long> restingUntilMillis = new HashMap<>();
@@ -56,10 +56,8 @@ public final class LifecycleExpiry {
   private final IdSource ids;
   private final long dayMillis;
 
-  /// Makes one that has not run yet.
-  ///
-  /// @param clock must not follow a clock that is ahead for a short time
-  /// @param day shorter than a real one only in tests
+  /// @param clock must not follow a system clock that is briefly ahead
+  /// @param day the length of a day, which only tests shorten
   public LifecycleExpiry(Catalog catalog, Clock clock, IdSource ids, Duration day) {
     this.catalog = catalog;
     this.records = new Records(catalog);
@@ -68,7 +66,7 @@ public final class LifecycleExpiry {
     this.dayMillis = day.toMillis();
   }
 
-  /// Does all that is due.
+  /// Deletes everything that is due.
   public void step() {
     restingUntilMillis.values().removeIf(until -> until <= clock.currentMillis());
     for (Row<StoredBucketRules.Lifecycle> row : records.all(StoredBucketRules.LIFECYCLES, "")) {
@@ -89,7 +87,7 @@ public final class LifecycleExpiry {
     }
   }
 
-  /// How many versions of each bucket a step would delete. It changes nothing.
+  /// Returns how many versions a step would delete in each bucket, without changing anything.
   static Map<BucketName, Long> due(Catalog catalog, Clock clock, IdSource ids) {
     var expiry = new LifecycleExpiry(catalog, clock, ids, Duration.ofDays(1));
     Map<BucketName, Long> due = new LinkedHashMap<>();
@@ -112,7 +110,7 @@ public final class LifecycleExpiry {
     return Math.min(nextDayMillis, endMillis + REST_FACTOR * (endMillis - startMillis));
   }
 
-  /// One look at one bucket.
+  /// One pass over one bucket.
   private final class Pass {
     private final Row<StoredBucketRules.Lifecycle> row;
     private final BucketName bucket;
@@ -124,8 +122,8 @@ public final class LifecycleExpiry {
     private long noncurrentSeen;
     private long dueVersions;
 
-    /// The date of the entry before this one. Unlike a keep rule, a lifecycle rule counts from the
-    /// dates that imported versions had at their source.
+    /// The date of the previous entry in the listing, which is the next newer one. Unlike a keep
+    /// rule, a lifecycle rule uses the dates that imported versions had at their source.
     private long successorMillis = nowMillis;
 
     Pass(Row<StoredBucketRules.Lifecycle> row, boolean dryRun) {
@@ -181,7 +179,8 @@ public final class LifecycleExpiry {
       return !Thread.currentThread().isInterrupted();
     }
 
-    /// Removes a delete marker that is all that is left of its key.
+    /// Finishes a key, and removes its delete marker if nothing else is left and a rule asks for
+    /// that.
     private void endKey() {
       current
           .filter(listed ->
@@ -275,7 +274,7 @@ public final class LifecycleExpiry {
       }
     }
 
-    /// Ends the pass when its rules are not in force any more.
+    /// Executes the queued deletes, or aborts the pass if its rules are no longer in force.
     private void flush() {
       if (!waiting.isEmpty()
           && !(bucketExists()

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Explains the end of a version to people.
+/// Builds the messages that explain to users when and why a version expires.
 final class Reasons {
   private static final List<Map.Entry<String, Long>> UNITS =
       List.of(

@@ -21,20 +21,21 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Counts the downloads of versions that are kept by requests. In a bucket without a rule it parses
-/// no JSON, so the file commands stay quick. Thread-safe.
+/// Counts the downloads of versions whose retention depends on requests. For a bucket without a
+/// rule it parses no JSON, which keeps the file commands fast. Thread-safe.
 public final class Requests {
   private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
 
   private final Records records;
   private final Duration period;
 
-  /// A rule that was set at another gateway counts here within a second.
+  /// Caches whether each bucket counts requests. A rule set at another gateway takes effect here
+  /// within a second.
   private final ExpiringCache<BucketName, Boolean> cache;
 
   private final Updates updates = new Updates();
 
-  /// @param period for how long one request keeps a version
+  /// @param period how long one request keeps a version
   public Requests(Catalog catalog, Clock clock, Duration period) {
     this.records = new Records(catalog);
     this.cache = new ExpiringCache<>(clock);
@@ -69,7 +70,8 @@ public final class Requests {
     if (row.isPresent()) {
       records.change(COUNTS.replace(row.get(), count));
     } else {
-      // The version may just have ended. The look at its key then removes the count.
+      // The version may just have expired. Marking its key as changed makes expiry remove the
+      // orphaned count.
       records.change(
           COUNTS.create(key, count),
           CHANGED.put(RetentionRecords.name(version.bucket(), version.key()), new Mark()));

@@ -38,10 +38,10 @@ import java.util.stream.Stream;
 public final class RetentionForecast {
   private static final long NEVER = Long.MAX_VALUE;
 
-  /// A version or a delete marker, which need not exist yet.
+  /// A version or a delete marker, which may not exist yet.
   ///
-  /// @param ref where it is at present
-  /// @param details is asked only where a rule needs the tags or the lock
+  /// @param ref its current location, if it exists
+  /// @param details called only if a rule needs the tags or the lock
   public record Version(
       Optional<ObjectRef> ref,
       boolean marker,
@@ -49,7 +49,7 @@ public final class RetentionForecast {
       long createdMillis,
       long storedMillis,
       Supplier<ObjectDetails> details) {
-    /// A version that will be made of these bytes.
+    /// Describes a version that will be created from this stored content.
     public static Version of(Stored stored, long nowMillis) {
       return new Version(
           Optional.empty(), false, stored.sizeBytes(), nowMillis, nowMillis, stored::details);
@@ -75,7 +75,7 @@ public final class RetentionForecast {
   private final long periodMillis;
 
   public RetentionForecast(Catalog catalog, Bucket bucket, long nowMillis) {
-    // No period is recorded before the first step of expiry. None is shorter than a day.
+    // No period is recorded before the first expiry step, so assume the minimum of one day.
     this(catalog, bucket, nowMillis, ExpiryForecast.period(catalog).orElse(Duration.ofDays(1)));
   }
 
@@ -95,7 +95,7 @@ public final class RetentionForecast {
     this.periodMillis = period.toMillis();
   }
 
-  /// Whether the bucket ends or locks anything by itself.
+  /// Returns whether the bucket has any rule that expires or locks versions automatically.
   public boolean hasRules() {
     return keepRule.isPresent()
         || !lifecycle.isEmpty()
@@ -136,7 +136,7 @@ public final class RetentionForecast {
                 .orElse(ObjectDetails.NONE));
   }
 
-  /// When each version of a present history ends.
+  /// Returns the expiry time of each version in an existing history.
   Map<ObjectRef, Long> ends(ObjectKey key, List<Version> history) {
     Map<ObjectRef, Long> ends = new HashMap<>();
     for (int i = 0; i < history.size(); i++) {
@@ -145,9 +145,9 @@ public final class RetentionForecast {
     return ends;
   }
 
-  /// Names what is locked, and what ends sooner than it would, when versions are added to a key.
+  /// Reports what would be locked, and what would expire sooner, if versions were added to a key.
   ///
-  /// @param added newest first
+  /// @param added the new versions, newest first
   public void ofWrite(ObjectKey key, List<Version> added, BiConsumer<Consequence, String> plan) {
     if (hasRules()) {
       List<Listed> present = records.versions().history(bucket.name(), key);
@@ -168,7 +168,8 @@ public final class RetentionForecast {
     }
   }
 
-  /// Does the same for a history that moves to a key, and replaces the file there.
+  /// Reports what would be locked, and what would expire sooner, if a history moved to a key and
+  /// replaced the file there.
   void ofMove(
       RetentionForecast source,
       KeyHistory moved,
@@ -191,7 +192,7 @@ public final class RetentionForecast {
     compare(key, before, after, plan);
   }
 
-  /// What a new version or delete marker leaves of a history.
+  /// Returns the entries of a history that remain when a new version or delete marker is added.
   private List<Version> survivors(List<Listed> history) {
     return versions(
         history.stream()
@@ -317,7 +318,7 @@ public final class RetentionForecast {
         .map(count::prolong);
   }
 
-  /// The first time from `millis` on at which no lock holds a version.
+  /// Returns the first time at or after `millis` at which the version isn't locked.
   private long unlocked(Version version, long millis) {
     if (millis == NEVER || !bucket.settings().objectLock()) {
       return millis;

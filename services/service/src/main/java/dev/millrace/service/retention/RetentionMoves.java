@@ -28,8 +28,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Lets the requests that prolong a version's life follow it. A moved version keeps its date, so it
-/// also names the rules of its new place, and the files that these end or lock. Thread-safe.
+/// Moves the request counts that extend a version's retention together with the version. A moved
+/// version keeps its date, so the plan also lists the destination's rules and the files that they
+/// would expire or lock. Thread-safe.
 public final class RetentionMoves implements MoveParticipant {
   private final Catalog catalog;
   private final Records records;
@@ -128,7 +129,7 @@ public final class RetentionMoves implements MoveParticipant {
 
   @Override
   public List<RecordChange> follow(Move move, List<MovedKey> keys) {
-    // The keys of one command share their bucket.
+    // All keys of one command are in the same bucket.
     String folder = KeyPaths.commonParent(keys.stream().map(key -> key.from().path()));
     if (keys.isEmpty()
         || !records.any(RetentionRecords.COUNTS, keys.getFirst().from().bucket() + "/" + folder)) {

@@ -12,37 +12,38 @@ import dev.millrace.records.Versions;
 import java.util.Locale;
 import java.util.Optional;
 
-/// The kinds of record of retention, and their keys.
+/// The record kinds used for retention, and their key formats.
 final class RetentionRecords {
-  /// A record whose key says everything.
+  /// An empty value, for records whose key carries all the information.
   record Mark() {}
 
-  /// Where the look at the versions that are older than a rule goes on.
+  /// The position of the scan over the versions that existed before a rule was set.
   record Survey(Optional<String> afterKey) {}
 
-  /// What prolongs the life of a version.
+  /// The requests and the explicit hold that extend a version's retention.
   ///
-  /// @param keptUntilMillis it stays at least so long, because someone has asked for that
+  /// @param keptUntilMillis the time until which someone has asked to keep the version
   record Count(long requests, Optional<Long> keptUntilMillis) {
     static final Count NONE = new Count(0, Optional.empty());
 
-    /// The end of a version to which its rule gives this one.
+    /// Returns a version's effective expiry time, given the time that its rule assigns.
     long prolong(long endMillis) {
       return Math.max(endMillis, keptUntilMillis.orElse(0L));
     }
   }
 
-  /// The period of a request with which the index was made.
+  /// The retention period per request with which the index was built.
   record Period(long millis) {}
 
-  /// The key is the bucket. While it has a rule, the catalog writes [#CHANGED] for each new version
-  /// in it.
+  /// The keep rules, keyed by bucket name. While a bucket has a rule, the catalog writes a
+  /// [#CHANGED] record for each new version in it.
   static final Kind<Rule> RULES = new Kind<>(ChangeFeed.WATCHED, Rule.class, Kind.Access.NONE);
 
-  /// `BUCKET/KEY`: keys whose ends have to be computed.
+  /// The keys whose expiry times must be recomputed, as `BUCKET/KEY`.
   static final Kind<Mark> CHANGED = new Kind<>(ChangeFeed.CHANGED, Mark.class, Kind.Access.NONE);
 
-  /// `TIME/BUCKET/KEY`: the index by due time. An entry may be too early, and is never too late.
+  /// The index by due time, keyed by `TIME/BUCKET/KEY`. An entry may be too early, but is never too
+  /// late.
   static final Kind<Mark> DUE = new Kind<>("due-key", Mark.class, Kind.Access.NONE);
 
   /// The key is the bucket.
@@ -54,8 +55,9 @@ final class RetentionRecords {
   /// One record, with an empty key.
   static final Kind<Period> PERIOD = new Kind<>("keep-period", Period.class, Kind.Access.NONE);
 
-  /// The revisions of rules that were replaced. Many commands can depend on the absence of such a
-  /// record at once, while a condition on the rule itself would have to write the rule.
+  /// The revisions of rules that have been replaced. Many concurrent commands can be conditional on
+  /// the absence of such a record, whereas a condition on the rule itself would have to rewrite the
+  /// rule.
   static final Kind<Mark> RETIRED = new Kind<>("retired-keep-rule", Mark.class, Kind.Access.NONE);
 
   private RetentionRecords() {}
@@ -81,7 +83,7 @@ final class RetentionRecords {
     return RETIRED.put(Long.toString(rule.revision()), new Mark());
   }
 
-  /// Changes nothing, and fails when the rule was changed since it was read.
+  /// Returns a no-op change that fails if the rule has changed since it was read.
   static RecordChange stillInForce(Row<Rule> rule) {
     return RETIRED.delete(Long.toString(rule.revision())).expecting(0);
   }
@@ -90,12 +92,13 @@ final class RetentionRecords {
     return SURVEYS.put(bucket.value(), new Survey(Optional.empty()));
   }
 
-  /// The rule for the answers of jobs without a named output.
+  /// Returns the rule for the results of jobs that have no named output.
   static Rule ofResults(long bucketId) {
     return new Rule(bucketId, Optional.empty(), true, 0);
   }
 
-  /// Whether a stored rule belongs to the bucket that has its name at present.
+  /// Returns whether a stored rule belongs to the current bucket with that name, and not to an
+  /// earlier one.
   static boolean applies(Row<Rule> rule, Catalog catalog) {
     return new Versions(catalog).hasBucket(new BucketName(rule.key()), rule.value().bucketId());
   }

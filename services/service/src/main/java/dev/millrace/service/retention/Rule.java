@@ -2,18 +2,20 @@ package dev.millrace.service.retention;
 
 import java.util.Optional;
 
-/// What ends the versions of one bucket. A bucket without a rule keeps everything.
+/// A keep rule, which determines when the versions in one bucket expire. A bucket without a rule
+/// keeps everything.
 ///
-/// @param bucketId the rule does not apply to a later bucket of the same name
-/// @param oldVersionsMillis how long a version stays after it was replaced or deleted
-/// @param byRequests whether a version stays for one period for each request, and at least one
-/// @param notBeforeMillis nothing ends earlier, so that a mistaken rule can be taken back
+/// @param bucketId prevents the rule from applying to a later bucket with the same name
+/// @param oldVersionsMillis how long a version is kept after it was replaced or deleted
+/// @param byRequests whether a version is kept for one period per request, with a minimum of one
+///   period
+/// @param notBeforeMillis nothing expires before this time, so that a mistaken rule can be undone
 record Rule(
     long bucketId, Optional<Long> oldVersionsMillis, boolean byRequests, long notBeforeMillis) {
   /// The longest delay between setting a rule and its first effect: one day.
   static final long NOTICE_MILLIS = 86_400_000L;
 
-  /// The last millisecond of the year 9999. No end is later.
+  /// The last millisecond of the year 9999, which caps all expiry times.
   private static final long LATEST_MILLIS = 253_402_300_799_999L;
 
   /// A rule that is set at `nowMillis`.
@@ -29,11 +31,12 @@ record Rule(
     return byRequests || oldVersionsMillis.isPresent();
   }
 
-  /// When a version ends; absent for never. Where both parts of the rule apply, the later end
-  /// holds, so that replacing a version never shortens the time that its requests gave it.
+  /// Returns when a version expires, or empty if it never does. If both parts of the rule apply,
+  /// the later time wins, so that replacing a version never shortens the retention earned by its
+  /// requests.
   ///
   /// @param replacedMillis when the next newer version or delete marker was added
-  /// @param periodMillis what one request is worth
+  /// @param periodMillis how long one request keeps a version
   Optional<Long> end(
       long createdMillis, Optional<Long> replacedMillis, long requests, long periodMillis) {
     Optional<Long> byAge = replacedMillis.flatMap(at -> oldVersionsMillis.map(age -> at + age));

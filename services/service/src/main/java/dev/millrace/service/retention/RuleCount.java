@@ -12,9 +12,9 @@ import dev.millrace.service.retention.RetentionRecords.Count;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Counts the versions of a bucket that a rule ends.
+/// Counts the versions in a bucket that a keep rule would expire.
 final class RuleCount implements Predicate<Entry> {
-  /// The most versions that are read.
+  /// The maximum number of versions to read.
   private static final int COUNTED_VERSIONS = 500_000;
 
   private final Records records;
@@ -51,7 +51,7 @@ final class RuleCount implements Predicate<Entry> {
     return count;
   }
 
-  /// The versions that end as soon as the rule acts.
+  /// Returns the number of versions that expire as soon as the rule takes effect.
   long due() {
     return due;
   }

@@ -17,7 +17,8 @@ import java.util.List;
 
 /// Keeps the lifecycle rules and the tags of buckets as general records. Thread-safe.
 public final class StoredBucketRules {
-  /// A lifecycle and tags do not apply to a later bucket of the same name.
+  /// A bucket's lifecycle rules. Like its tags, they don't apply to a later bucket with the same
+  /// name.
   record Lifecycle(long bucketId, List<LifecycleRule> rules) {}
 
   record Tags(long bucketId, List<BucketRules.Tag> tags) {}
@@ -44,8 +45,8 @@ public final class StoredBucketRules {
     return List.of(LIFECYCLES, TAGS);
   }
 
-  /// Fails with ACCESS_DENIED for a user. The S3 endpoint acts as an administrator once its guard
-  /// agrees.
+  /// Returns the bucket rules for an administrator, and fails with `ACCESS_DENIED` for anyone else.
+  /// The S3 endpoint acts as an administrator once its guard has allowed the request.
   public BucketRules of(Caller caller) {
     Permission.ADMINISTRATOR.check(caller, "lifecycle");
     return new OfCaller(caller);

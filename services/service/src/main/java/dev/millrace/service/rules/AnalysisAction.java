@@ -37,11 +37,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Analyses each recording in a job of its own, as `analyse` does.
+/// The rule action that analyses each recording in a separate job, as `analyse` does.
 record AnalysisAction(
     RuleParts parts, StoredRule rule, RuleScope scope, Caller owner, Template template)
     implements RuleAction {
-  /// A node refuses more than 4 MiB of templates at once.
+  /// Limits concurrent jobs, because a node rejects more than 4 MiB of templates at once.
   private static final int MAX_JOBS = 32;
 
   @Override
@@ -94,7 +94,8 @@ record AnalysisAction(
         .reduce((one, other) -> one + " " + other);
   }
 
-  /// The current versions of the template's script and environment, if the owner may run them.
+  /// Returns the current versions of the template's script and environment. Fails if the owner may
+  /// not run them.
   private List<ObjectRef> scriptVersions() {
     List<ObjectRef> files =
         TemplateScript.of(template).map(TemplateScript::files).orElse(List.of());
@@ -147,7 +148,8 @@ record AnalysisAction(
     return file;
   }
 
-  /// A recording keeps its ending in the name when another one has the same name without it.
+  /// Names the result after the recording without its extension. The extension is kept if another
+  /// recording would get the same name.
   @Override
   public String outputName(ObjectKey key) {
     String stem = Recordings.nameOf(key.value());
@@ -177,8 +179,8 @@ record AnalysisAction(
             .isPresent();
   }
 
-  /// Returns the job of the present report, if it has read these versions with this template and
-  /// its present script.
+  /// Returns the job that produced the current report, if it read these versions with this template
+  /// and the template's current script.
   private Optional<JobId> matchingReport(TrackedFile file, List<ObjectRef> inputs) {
     var report =
         ObjectRef.current(scope.output().bucket(), new ObjectKey(result(file) + "/" + Report.FILE));
@@ -204,7 +206,8 @@ record AnalysisAction(
         && identities(spec.inputs()).equals(identities(inputs));
   }
 
-  /// A version keeps its id when its folder is moved. A report has the names of its files.
+  /// Identifies inputs by base name and version id. A version keeps its id when its folder is
+  /// moved, but a report contains its files' names.
   private static List<String> identities(List<ObjectRef> inputs) {
     return inputs.stream().map(ref -> KeyPaths.name(ref.key().value()) + ref.version()).toList();
   }
@@ -256,7 +259,7 @@ record AnalysisAction(
         .orElse(Optional.of(Report.FILE + ": it was deleted or replaced: retry the rule"));
   }
 
-  /// Reads the report of an output, unless it is gone or another file has its place.
+  /// Reads an output's report. Returns empty if it was deleted or replaced by another file.
   Optional<Report> report(String output) {
     return Failures.emptyOn(
         Failures.USER_ERRORS,

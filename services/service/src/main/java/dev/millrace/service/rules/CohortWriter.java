@@ -33,11 +33,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Keeps `cohort.csv` and `report.json` beside the results of a rule that analyses, and the result
-/// of a [SummaryAction]. Thread-safe.
+/// Keeps a rule's summary files up to date: `cohort.csv` and `report.json` next to the results of
+/// an analysis rule, or the result of a [SummaryAction]. Thread-safe.
 record CohortWriter(RuleParts parts, StoredRule rule) {
-  /// @param outcomes of the [RuleProgress] that the files show
-  /// @param failure why they could not be written
+  /// @param outcomes the outcome counter of the [RuleProgress] that the files reflect
+  /// @param failure why the files couldn't be written
   /// @param errorInfo the code and details of `failure`, from feature format 13 on
   record Written(long outcomes, Optional<String> failure, Optional<ErrorInfo> errorInfo) {
     Optional<ErrorMessage> error() {
@@ -48,7 +48,7 @@ record CohortWriter(RuleParts parts, StoredRule rule) {
   /// The key is the rule's id.
   static final Kind<Written> KIND = new Kind<>("rule-cohort", Written.class, Kind.Access.NONE);
 
-  /// The table is made in memory, from all reports.
+  /// Limits the size of the table, which is built in memory from all reports.
   private static final int MAX_RECORDINGS = 50_000;
 
   Written written() {
@@ -63,7 +63,8 @@ record CohortWriter(RuleParts parts, StoredRule rule) {
     return rule.summarizes() && written().outcomes() != progress.outcomes();
   }
 
-  /// The failure of the quota that has refused the present files, without the name of the summary.
+  /// Returns the quota error that prevented the summary from being written, without the summary's
+  /// name.
   Optional<ErrorMessage> refusal(RuleProgress progress) {
     return !rule.summarizes() || isDue(progress)
         ? Optional.empty()
@@ -73,7 +74,7 @@ record CohortWriter(RuleParts parts, StoredRule rule) {
             .filter(why -> Quota.refused(why).isPresent());
   }
 
-  /// Writes the files if they are out of date, and no file of the rule is queued.
+  /// Writes the summary files if they are out of date and the rule has no queued files.
   void run() {
     RuleLedger ledger = parts.ledger(rule);
     RuleProgress progress = ledger.progress();
@@ -130,7 +131,7 @@ record CohortWriter(RuleParts parts, StoredRule rule) {
     var sum = new Totals.Sum();
     ledger.filesAfter("").forEach(file -> add(file, action, table, sum));
     moved.forEach(one -> add(one.output(), one.recording(), false, action, table, sum));
-    // A file may have been erased meanwhile. The next run has it right.
+    // A file may have been erased in the meantime, so leave the summary to the next run.
     if (parts.ledger(rule).progress().outcomes() == outcomes && !parts.erasing().getAsBoolean()) {
       put(action.owner(), CohortTable.FILE, table.toCsv(), CohortTable::isTable);
       put(

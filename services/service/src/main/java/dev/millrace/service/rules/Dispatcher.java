@@ -28,9 +28,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Gives the queued files of a rule to jobs, and notes how these end. The id of a job is committed
-/// with its files before it is submitted, so a process that takes over submits the same job. Not
-/// thread-safe.
+/// Submits jobs for a rule's queued files, and records their outcomes. A job's id is committed
+/// together with its files before the job is submitted, so a process that takes over submits the
+/// same job. Not thread-safe.
 record Dispatcher(
     RuleParts parts,
     StoredRule rule,
@@ -41,15 +41,15 @@ record Dispatcher(
   /// Bounds one step when many queued files need no job.
   private static final int ROUNDS = 200;
 
-  /// A file fails when this many of its jobs have failed for no reason of a file, the last one with
-  /// this file alone.
+  /// A file fails after this many of its jobs have failed without any file being to blame. The last
+  /// of those jobs must have contained only this file.
   private static final int SETBACKS = 3;
 
-  /// After each setback, a file's next job is smaller by this factor. That finds a file which makes
-  /// a whole job fail.
+  /// After each setback, a file's next job is smaller by this factor. This isolates a file that
+  /// makes a whole job fail.
   private static final int SHRINKING = 10;
 
-  /// Notes the outcomes of the jobs that have ended.
+  /// Records the outcomes of the jobs that have finished.
   void collect() {
     for (RuleProgress.Batch batch : ledger.progress().jobs()) {
       if (batch.submitted()) {
@@ -80,7 +80,7 @@ record Dispatcher(
           if (job.state() == JobState.SUCCEEDED) {
             return finished(file);
           }
-          // The next job finds out which of the other files have got their outputs.
+          // The next job will find out which of the other files already have their outputs.
           return failures.isEmpty()
               ? setBack(
                   file, files.size(), new ErrorMessage(job.failure().orElse(""), job.errorInfo()))
@@ -113,14 +113,16 @@ record Dispatcher(
     ledger.commit(ledger.progress().without(job));
   }
 
-  /// A job that has failed, or whose input has changed, may still have written an output.
+  /// Records which job produced the output. Even a job that failed, or whose input has changed, may
+  /// have written one.
   private TrackedFile withProducer(TrackedFile before, TrackedFile after) {
     return after.state() == TrackedFile.State.DONE || !action.takes(after.input())
         ? after
         : after.seen(after.version(), outputs.claim(before).producer());
   }
 
-  /// The balancer leaves the files of an earlier job that had another name or another owner.
+  /// Marks a file as done and deletes leftover outputs. The balancer doesn't remove the files of an
+  /// earlier job that had a different name or owner.
   private TrackedFile finished(TrackedFile file) {
     TrackedFile claimed = outputs.claim(file.done());
     if (file.producer().isPresent()
@@ -131,9 +133,9 @@ record Dispatcher(
     return claimed;
   }
 
-  /// Queues the files whose results a quota has refused, as far as these fit, and likewise the
-  /// summary. Returns a refusal that still holds. Files with smaller results are not held up
-  /// meanwhile.
+  /// Requeues the files whose results exceeded a quota but would now fit, and does the same for the
+  /// summary. Returns a quota error that still applies, if there is one. Files with smaller results
+  /// continue to be processed in the meantime.
   Optional<ErrorMessage> resumeRefused() {
     List<TrackedFile> waiting =
         ledger.progress().lacksRoom()
@@ -158,12 +160,12 @@ record Dispatcher(
         .findFirst();
   }
 
-  /// Starts jobs while there are queued files and room.
+  /// Starts jobs until no files are queued or the limit on concurrent jobs is reached.
   void dispatch() {
     for (RuleProgress.Batch batch : ledger.progress().jobs()) {
       if (!batch.submitted()) {
         action.check();
-        ledger.commit(ledger.progress()); // Stops a process that still adds files to the job.
+        ledger.commit(ledger.progress()); // Fences off a process still adding files.
         submit(batch.job(), ledger.files(batch.job()));
       }
     }
@@ -175,7 +177,7 @@ record Dispatcher(
       if (next.isEmpty()) {
         return;
       }
-      // A program that is gone blocks the rule here, and fails no file.
+      // If the program no longer exists, this blocks the rule instead of failing its files.
       var _ = outputs.areFolders();
       List<Plan> plans = new Planner(parts, rule, ledger, action, outputs).plan(next);
       List<TrackedFile> moved =
@@ -207,7 +209,8 @@ record Dispatcher(
     }
   }
 
-  /// This is called before the files are stored, so that no file waits without an end.
+  /// Updates the rule's progress with the earliest end of a quiet period. Call it before storing
+  /// the files, so that no file can wait forever.
   private void note(List<Plan> plans) {
     RuleProgress before = ledger.progress();
     RuleProgress after =
@@ -247,7 +250,8 @@ record Dispatcher(
     }
   }
 
-  /// A companion that came first may have been taken for an input. Its next plan drops it.
+  /// Requeues companion files. One that arrived before its main file may have been mistaken for an
+  /// input, and planning it again drops it.
   private void requeueCompanions(List<Plan> plans) {
     ledger.apply(
         plans.stream()

@@ -34,10 +34,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Runs a program as `run --each` does. The balancer leaves out the inputs whose outputs are up to
-/// date.
+/// The rule action that runs a program as `run --each` does. The balancer skips inputs whose
+/// outputs are up to date.
 ///
-/// @param pattern has the program and the options
+/// @param pattern a job request that supplies the program and the options
 record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pattern)
     implements RuleAction {
   private static final int MAX_JOBS = 8;
@@ -97,8 +97,9 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     return pattern.program().settings().companions();
   }
 
-  /// A job's inputs are looked up after its program was checked. So a job over a file that does not
-  /// exist tests the program, and is never accepted.
+  /// Validates the program by submitting a job for a file that doesn't exist. A job's program is
+  /// checked before its inputs are looked up, so this tests the program without the job ever being
+  /// accepted.
   @Override
   public void check() {
     String absent = parts.ids().timeOrdered().toString();
@@ -125,7 +126,8 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
   @Override
   public Optional<String> software() {
     if (pattern.program().isQuery() && parts.records().inForce(FeatureFormat.RELEASE_05)) {
-      // The files are checked again when a log comes or goes, or an earlier release has ignored it.
+      // Recheck the files when a Delta log appears or disappears, or if an earlier release ignored
+      // it.
       return DeltaNames.enclosingFolders(scope.input().path()).stream()
           .map(root -> new KeyScope(scope.bucket(), root + DeltaNames.LOG))
           .filter(log -> parts.versions().current(log).findAny().isPresent())
@@ -135,7 +137,7 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     Optional<ObjectRef> archive = pattern.program().settings().environmentArchive();
     Optional<StoredVersion> current = archive.flatMap(parts.versions()::find);
     if (archive.isPresent() && current.isEmpty()) {
-      check(); // blocks the rule, with the words of a job
+      check(); // Blocks the rule with the error that a job would get.
     }
     Optional<String> version =
         current.flatMap(found -> ObjectRef.of(found).version()).map(String::valueOf);
@@ -172,7 +174,8 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     var _ = parts.guard().jobs(owner, id).submit(request(files));
   }
 
-  /// The options of the rule's jobs, which are never trusted and never replace a person's file.
+  /// Returns the options for the rule's jobs, which are never trusted and never overwrite a user's
+  /// own file.
   JobOptions options() {
     return pattern
         .options()
@@ -205,7 +208,7 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
         List.copyOf(
             InputGroup.byOutput(parts.catalog().query(new CatalogQuery.GetJob(job.id())).spec())
                 .values());
-    // An empty input shares the task of another. Then a task's number does not name its input.
+    // An empty input shares another input's task, so task numbers then no longer map to inputs.
     if (inputs.size() > 1
         && RuleParts.lookUp(
                 inputs,
@@ -224,7 +227,8 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     return failures;
   }
 
-  /// The job has whole messages for its first failures, and its history has short ones for more.
+  /// Returns the errors by task number. The job record has full messages for the first failures,
+  /// and the job history has short messages for more.
   private Map<Integer, ErrorMessage> failedTasks(JobInfo job) {
     Jobs jobs = parts.guard().jobs(owner);
     Map<Integer, ErrorMessage> reasons = new HashMap<>();

@@ -27,9 +27,9 @@ import java.util.function.BiConsumer;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Queues the files that have changed, or whose outputs have. It learns of them from the feed, and
-/// from a listing where the feed does not reach back far enough. Queueing a file twice does no
-/// harm. Not thread-safe.
+/// Queues the files whose contents or outputs have changed. It reads the change feed, and falls
+/// back to a listing if the feed doesn't go back far enough. Queueing a file twice is harmless. Not
+/// thread-safe.
 record Intake(
     RuleParts parts,
     StoredRule rule,
@@ -37,8 +37,8 @@ record Intake(
     RuleAction action,
     Outputs outputs,
     Caller owner) {
-  /// The most pages of the feed and of the listing in one step, so that jobs start while a backlog
-  /// is read.
+  /// The maximum number of feed pages and listing pages per step, so that jobs can start while a
+  /// backlog is being read.
   private static final int PAGES = 10;
 
   void run() {
@@ -60,7 +60,7 @@ record Intake(
     }
   }
 
-  /// @return whether there was one
+  /// @return whether there was a page to read
   private boolean readPage(BucketName bucket) {
     Feed feed = parts.feed(bucket);
     Row<Long> cursor =
@@ -142,7 +142,7 @@ record Intake(
     TrackedFile version = TrackedFile.of(key, entry.version());
     if (entry.type() == FeedEntry.Type.REMOVED
         && NewName.of(parts, rule.definition().bucket(), version).isPresent()) {
-      // The feed has one entry for all versions of a file that is moved.
+      // The feed has a single entry for all versions of a moved file.
       return ledger
           .filesNamed(KeyPaths.stem(key.value()))
           .filter(file -> file.input().equals(key))
@@ -151,8 +151,8 @@ record Intake(
     return entry.type() == FeedEntry.Type.DELETE_MARKER_CREATED ? List.of() : List.of(version);
   }
 
-  /// The inputs whose output someone else has written or deleted. One whose job has failed does not
-  /// get another job for that.
+  /// Returns the inputs whose output someone else has written or deleted. An input whose job failed
+  /// isn't retried for that reason.
   private List<TrackedFile> affectedBy(FeedEntry entry) {
     OutputNames names = outputs.names();
     return names
@@ -167,7 +167,8 @@ record Intake(
     return JobVersions.isDerived(JobVersions.answer(job), entry.version());
   }
 
-  /// The files that the rule knows are included, because they may have been deleted.
+  /// Queues one page of a full scan. Files already in the ledger are included, because they may
+  /// have been deleted.
   private void scanPage(String after) {
     List<ObjectKey> listed =
         parts
@@ -208,7 +209,7 @@ record Intake(
         : Stream.of(TrackedFile.of(key));
   }
 
-  /// @param files as they are stored if the ledger does not have them
+  /// @param files the records to store for files that aren't in the ledger yet
   private void queue(List<TrackedFile> files) {
     Set<ObjectKey> seen = new HashSet<>();
     List<RuleLedger.Transition> transitions =

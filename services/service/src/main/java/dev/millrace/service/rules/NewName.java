@@ -9,9 +9,10 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Where whole moves have taken an input since its rule has last seen it.
+/// The new name of a rule's input that was moved, with its whole history, since the rule last saw
+/// it.
 ///
-/// @param sinceMillis for [TrackedFile#seenMillis]
+/// @param sinceMillis the new value for [TrackedFile#seenMillis]
 record NewName(KeyScope name, Optional<Long> sinceMillis) {
   private static final Comparator<FormerName> IN_TIME =
       Comparator.comparingLong(FormerName::timeMillis).thenComparingLong(FormerName::sequence);
@@ -32,7 +33,8 @@ record NewName(KeyScope name, Optional<Long> sinceMillis) {
     return Optional.of(found).filter(it -> !it.name.equals(old));
   }
 
-  /// The version was replaced or destroyed, so each move since it had the name took its file.
+  /// Follows moves by time when the version has been replaced or destroyed. Any move after the
+  /// version had the name must have taken its file.
   private static NewName withoutVersion(
       RuleParts parts, KeyScope old, VersionId version, long seenMillis) {
     long sinceMillis =

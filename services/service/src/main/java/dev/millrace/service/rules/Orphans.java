@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Finds the outputs of a rule that belong to none of its present inputs. It reads the folder of
-/// the outputs, because each output knows its input. Used for one request.
+/// Finds a rule's outputs that no longer belong to any of its inputs. It scans the output folder,
+/// because each output records its input. Each instance serves one request.
 final class Orphans {
   /// The result of a recording that was moved out of the rule's folder.
   record MovedRecording(String output, KeyScope recording) {}
@@ -50,7 +50,8 @@ final class Orphans {
         parts.neighbours(rule).map(other -> new OutputNames(other, parts.ledger(other))).toList();
   }
 
-  /// The results in the folder whose recordings exist, and have no other result of this rule.
+  /// Returns the results in the output folder whose recordings still exist outside the rule, and
+  /// have no other result from this rule.
   Stream<MovedRecording> movedRecordings() {
     return analyses.under(scope.output()).flatMap(analysis -> moved(analysis).stream());
   }
@@ -69,12 +70,13 @@ final class Orphans {
                 .map(recording -> new MovedRecording(output, recording)));
   }
 
-  /// The first outputs whose inputs are deleted, or have another output under another name.
+  /// Lists the first page of outputs whose inputs were deleted, or were renamed and have another
+  /// output.
   RuleOrphans list() {
     return first(_ -> {});
   }
 
-  /// Deletes the outputs that [#list] gives. Files of people stay.
+  /// Deletes the outputs that [#list] returns. Users' own files are kept.
   RuleOrphans prune(Files files) {
     return first(file -> {
       var _ = unlessMissing(() -> files.delete(file.bucket(), file.key(), Optional.of(file.id())));
@@ -100,7 +102,8 @@ final class Orphans {
     return new RuleOrphans(List.copyOf(outputs), !all);
   }
 
-  /// Inputs are in nearly the order of their outputs, so one read of the ledger settles most files.
+  /// Finds the orphans in one page of outputs. Inputs sort in nearly the same order as their
+  /// outputs, so one ledger read rules out most files.
   private Stream<OrphanFile> among(List<Listed> page) {
     Set<String> tracked =
         names
@@ -159,7 +162,8 @@ final class Orphans {
     return names.inputsOf(output).findAny().isPresent() || isOfNeighbour(output);
   }
 
-  /// The input may have had its name before the rule's folder was renamed.
+  /// Returns whether this rule could have produced an output. The recorded input name may predate a
+  /// rename of the rule's folder.
   private boolean couldBeOwn(OutputSource source) {
     ObjectRef input = source.input();
     if (input.bucket().system()
@@ -174,7 +178,8 @@ final class Orphans {
                     .equals(RuleViews.describe(names.program().get()))));
   }
 
-  /// Whether another rule tracks the output, or has a folder of its own around it.
+  /// Returns whether another rule tracks the output, or has a more specific output folder that
+  /// contains it.
   private boolean isOfNeighbour(String output) {
     String key = scope.output().path() + output;
     return neighbours.stream()

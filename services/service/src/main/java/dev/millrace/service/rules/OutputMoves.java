@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// What a move does to the outputs of one rule. It changes nothing, and is used for one request.
-/// Thread-safe.
+/// Works out how a move affects the outputs of one rule. It changes nothing, and each instance
+/// serves one request. Thread-safe.
 final class OutputMoves {
   private final RuleParts parts;
   private final StoredRule rule;
@@ -45,14 +45,15 @@ final class OutputMoves {
     this.sources = new OutputSources(parts);
   }
 
-  /// What goes along in the move itself: the folder of the outputs of a folder, or else the outputs
-  /// of files that have left the rule, which does not see their moves.
+  /// Returns the outputs to include in the move itself. These are the output folder of a moved
+  /// folder, or else the outputs of files that have already left the rule, because the rule doesn't
+  /// see their moves.
   Stream<Renamed> along() {
     return move.renames().stream()
         .flatMap(rename -> wholeFolder(rename).map(Stream::of).orElseGet(() -> ofLeft(rename)));
   }
 
-  /// The outputs of files that have left the rule, for which the move has found no new name.
+  /// Counts the outputs of files that have left the rule, for which the move found no new name.
   long leftBehind() {
     return move.renames().stream()
         .filter(rename -> !goesAlong(folderOutside(rename.from())))
@@ -61,7 +62,7 @@ final class OutputMoves {
         .count();
   }
 
-  /// The first folder of outputs that keeps its name, although its folder of inputs moves.
+  /// Returns the first output folder that keeps its name although its input folder moves.
   Optional<KeyScope> stayingFolder() {
     return move.sources().stream()
         .filter(source -> source.folder() && scope.mayRead(source))
@@ -71,7 +72,7 @@ final class OutputMoves {
         .findFirst();
   }
 
-  /// How many inputs leave the rule while they wait for a job.
+  /// Counts the queued inputs that the move takes out of the rule before they have been processed.
   long unprocessed() {
     return outputs
         .names()
@@ -85,8 +86,8 @@ final class OutputMoves {
         .count();
   }
 
-  /// The moves that [Relocation] will make afterwards. They are found by names alone, because a job
-  /// may store an output until then.
+  /// Predicts the moves that [Relocation] will make afterwards. They are derived from names alone,
+  /// because a job may still store an output before then.
   Stream<Move> later() {
     Stream<Renamed> ofInputs =
         move.renames().stream()
@@ -104,7 +105,8 @@ final class OutputMoves {
     return folder.flatMap(move::target).isPresent();
   }
 
-  /// The folder of the outputs of a folder's files, unless it would have all outputs.
+  /// Returns the output folder for an input folder, unless it would contain all of the rule's
+  /// outputs.
   private Optional<KeyScope> folderOf(KeyScope folder) {
     return folder.folder() && !folder.covers(scope.input()) && scope.mayRead(folder)
         ? amongOutputs(folder.path().substring(scope.input().path().length()))
@@ -121,8 +123,8 @@ final class OutputMoves {
     return unlessRefused(() -> new KeyScope(scope.output().bucket(), scope.output().path() + path));
   }
 
-  /// The caller needs no right on the outputs, so the folder must hold nothing but what jobs have
-  /// made of the files that move.
+  /// Returns the rename of a whole output folder, if that is safe. The caller needs no permission
+  /// on the outputs, so the folder must contain only job outputs of the files being moved.
   private Optional<Renamed> wholeFolder(Renamed rename) {
     return folderOf(rename.from())
         .filter(from -> !versions.isVacant(from))
@@ -159,7 +161,8 @@ final class OutputMoves {
         : Stream.empty();
   }
 
-  /// A rule that is blocked or busy has yet to follow the files that have left it.
+  /// Returns the output renames for files that have left the rule, but that a blocked or busy rule
+  /// hasn't followed yet.
   private Stream<Renamed> ofUnfollowed(Renamed rename) {
     return FormerName.arriving(parts.catalog()::query, rename.from())
         .filter(it -> it.whole() && outputs.isInput(it.from()) && !outputs.isInput(it.to()))
@@ -187,7 +190,7 @@ final class OutputMoves {
         || (move.skips() && versions.current(file.to()).findAny().isPresent())) {
       return Stream.empty();
     }
-    // The versions below a delete marker may be those of another file.
+    // Versions below a delete marker may belong to another file.
     Set<VersionId> own =
         versions
             .list(file.from(), true, Optional.empty())
@@ -201,7 +204,7 @@ final class OutputMoves {
                 .stream());
   }
 
-  /// An output has got a number where its name was taken.
+  /// Finds the output of these inputs, which has a numbered name if its usual name was taken.
   private Optional<Renamed> find(Renamed places, Set<VersionId> inputs) {
     return numbered(places.from())
         .takeWhile(place -> place.equals(places.from()) || !versions.isVacant(place))
@@ -227,7 +230,8 @@ final class OutputMoves {
         .flatMap(Optional::stream);
   }
 
-  /// The versions of a file that have outputs of their own, or just one absent value.
+  /// Returns the versions of a file that have their own outputs, or a single empty value if outputs
+  /// aren't per version.
   private List<Optional<VersionId>> outputVersions(KeyScope file) {
     List<Optional<VersionId>> each =
         rule.options().eachVersion()
@@ -270,7 +274,8 @@ final class OutputMoves {
         .flatMap(page -> RuleParts.lookUp(page, query).stream());
   }
 
-  /// Neither a name that is too long for an output nor a program that is gone may stop a move.
+  /// Runs a call, and returns empty on a permanent error. Neither an output name that is too long
+  /// nor a missing program may stop a move.
   private static <T> Optional<T> unlessRefused(Supplier<T> call) {
     try {
       return Optional.of(call.get());

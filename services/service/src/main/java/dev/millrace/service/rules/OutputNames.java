@@ -6,10 +6,10 @@ import dev.millrace.model.Program;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Leads from the inputs that a rule tracks to the paths of their outputs, and back. A path is
-/// relative to the folder of the outputs. Thread-safe.
+/// Maps the inputs that a rule tracks to their output paths, and back. Paths are relative to the
+/// output folder. Thread-safe.
 ///
-/// @param program absent for an analysis and a summary
+/// @param program empty for an analysis or a summary
 record OutputNames(String rule, RuleScope scope, Optional<Program> program, RuleLedger ledger) {
   OutputNames(StoredRule rule, RuleLedger ledger) {
     this(
@@ -27,7 +27,7 @@ record OutputNames(String rule, RuleScope scope, Optional<Program> program, Rule
     return program.map(it -> EachNames.output(it, scope.path(file.key()))).orElse(file.output());
   }
 
-  /// The inputs that have this output. Their names differ from it at most by an ending.
+  /// Returns the inputs that have this output. Their names differ from it at most by an extension.
   Stream<TrackedFile> inputsOf(String output) {
     return ledger
         .filesNamed(scope.input().path() + stem(output))

@@ -19,12 +19,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Finds what stored outputs were made from. It remembers each job that it has read, so it is used
-/// for one step. Thread-safe.
+/// Finds the inputs from which stored outputs were produced. It caches every job that it reads, so
+/// use each instance for one step only. Thread-safe.
 final class OutputSources {
-  /// @param output the path of the file, or of the folder of its set
-  /// @param label the path of the input below its folder; for an analysis, only its name
-  /// @param input the main one, under the name that it had then
+  /// @param output the path of the output file, or of the folder if the output has several files
+  /// @param label the input's path relative to the input folder; for an analysis, only its base
+  ///   name
+  /// @param input the main input, under the name that it had when the job ran
   record OutputSource(Program program, String output, String label, ObjectRef input) {}
 
   private record Producer(JobSpec spec, Map<String, InputGroup> groups) {}
@@ -36,10 +37,10 @@ final class OutputSources {
     this.parts = parts;
   }
 
-  /// Returns the source of a file that an analysis made, or that a job with `--each` made under
-  /// this path.
+  /// Returns the source of a file produced by an analysis, or produced under this path by a job
+  /// with `--each`.
   ///
-  /// @param path of the file, below the folder of the outputs
+  /// @param path the file's path relative to the output folder
   Optional<OutputSource> of(StoredVersion file, String path) {
     return file.stored()
         .producer()
@@ -69,14 +70,15 @@ final class OutputSources {
     return madeAs(file, firstName(file));
   }
 
-  /// Returns the source of a file, unless the file still has its first name.
+  /// Returns the source of a file, or empty if the file still has its original name.
   Optional<OutputSource> ofMoved(StoredVersion file) {
     return Optional.of(firstName(file))
         .filter(name -> !name.equals(KeyScope.of(file.bucket(), file.key())))
         .flatMap(name -> madeAs(file, name));
   }
 
-  /// The folder of the outputs may have been another one then.
+  /// Tries each ancestor of the original name as the output folder, which may have been different
+  /// at the time.
   private Optional<OutputSource> madeAs(StoredVersion file, KeyScope name) {
     return name.withAncestors().reversed().stream()
         .filter(KeyScope::folder)
@@ -107,13 +109,13 @@ final class OutputSources {
                 spec, spec.program().settings().each() ? InputGroup.byOutput(spec) : Map.of()));
   }
 
-  /// The name that an input has after whole moves. Absent when that file is deleted.
+  /// Returns an input's current name after whole-history moves, or empty if that file is deleted.
   Optional<KeyScope> presentName(ObjectRef input) {
     return existing(FormerName.present(parts.catalog()::query, input));
   }
 
-  /// The name that an input has after whole moves, and after the renames of `mv` and the mount,
-  /// which leave the output where it is.
+  /// Returns an input's current name after whole-history moves and after renames by `mv` and the
+  /// mount, which don't move the output.
   Optional<KeyScope> lastName(ObjectRef input) {
     ObjectRef last = input;
     for (Optional<ObjectRef> next = Optional.of(input); next.isPresent(); next = renamed(last)) {

@@ -24,10 +24,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whose an output is, so that a rule replaces only what it has made of the same input. It
-/// is used for one step. Thread-safe. See `docs/design/programs.md`.
+/// Decides which input an output belongs to, so that a rule replaces only what it produced from the
+/// same input. Each instance serves one step. Thread-safe. See `docs/design/programs.md`.
 final class Outputs {
-  /// This folder has the outputs of the inputs that have left the rule.
+  /// The subfolder for the outputs of inputs that were moved out of the rule's scope.
   static final String LEFT = "moved/";
 
   private final RuleParts parts;
@@ -37,7 +37,7 @@ final class Outputs {
   private final OutputNames names;
   private final OutputSources sources;
 
-  // Both are read when they are first needed, because most steps have no file.
+  // Both are loaded lazily, because most steps process no files.
   private volatile @Nullable Boolean folders;
   private volatile @Nullable List<OutputNames> neighbours;
 
@@ -84,7 +84,8 @@ final class Outputs {
     return file.bucket().equals(scope.bucket()) && action.takes(new ObjectKey(file.path()));
   }
 
-  /// The path of the output of a file that was moved to its name, within the rule or out of it.
+  /// Returns the output path for a file that was moved to its current name, either inside or
+  /// outside the rule's scope.
   String nameOf(BucketName bucket, TrackedFile file) {
     if (isInput(KeyScope.of(bucket, file.input()))) {
       return action.outputName(file.key());
@@ -97,7 +98,7 @@ final class Outputs {
             .orElseGet(() -> Recordings.nameOf(path));
   }
 
-  /// The path of a name below the folder that it shares with the inputs.
+  /// Returns a name's path relative to the closest ancestor folder that it shares with the inputs.
   String pathOutside(KeyScope name) {
     return scope.input().withAncestors().stream()
         .filter(folder -> folder.covers(name))
@@ -106,12 +107,13 @@ final class Outputs {
         .orElse(name.toString());
   }
 
-  /// Whether the output that the rule remembers is there.
+  /// Returns whether the output that the ledger records for a file still exists.
   boolean exists(TrackedFile file) {
     return samples(file).stream().anyMatch(it -> it.stored().producer().equals(file.producer()));
   }
 
-  /// The file with the version and the job that its output names, if that was made of it.
+  /// Returns the file with the input version and producing job taken from its output, if the output
+  /// was produced from this file.
   TrackedFile withSource(TrackedFile file) {
     return samples(file).stream()
         .flatMap(output ->
@@ -125,7 +127,7 @@ final class Outputs {
         .orElse(file);
   }
 
-  /// Whether `mv` has given an input a name that the rule does not take.
+  /// Returns whether `mv` has renamed an input to something that the rule doesn't select.
   boolean wasMovedOut(TrackedFile file) {
     return sources
         .lastName(new ObjectRef(scope.bucket(), file.input(), file.version()))
@@ -133,7 +135,8 @@ final class Outputs {
         .isPresent();
   }
 
-  /// The file with the job that made its output. It has failed if the output is someone else's.
+  /// Claims a file's output path, and returns the file with the job that produced the existing
+  /// output. The returned file is marked as failed if the output belongs to someone else.
   TrackedFile claim(TrackedFile file) {
     List<StoredVersion> present = samples(file);
     Optional<String> rival = rival(file, present);
@@ -157,7 +160,7 @@ final class Outputs {
                     .max(Comparator.naturalOrder())));
   }
 
-  /// The file after it has lost its output to another input of this rule.
+  /// Marks a file as failed because another input of this rule has the same output path.
   TrackedFile refused(TrackedFile file, TrackedFile winner) {
     return refused(file, belongsTo(winner));
   }
@@ -171,7 +174,7 @@ final class Outputs {
     return winner.input() + ": rename one of the two files";
   }
 
-  /// Another input that has made the output, or is making it.
+  /// Describes another input or rule that has produced this output or is producing it.
   private Optional<String> rival(TrackedFile file, List<StoredVersion> present) {
     Predicate<TrackedFile> holds =
         other ->
@@ -198,9 +201,10 @@ final class Outputs {
         .findFirst();
   }
 
-  /// An output that the rule does not remember is its own if a job made it of this input, or of a
-  /// deleted one of the same name. So a new rule takes over from `run --each`, or from an old rule.
-  /// The input and the output may have been moved here together.
+  /// Returns whether an existing output belongs to this input. An output that isn't in the ledger
+  /// does if a job produced it from this input, or from a deleted input with the same name. This
+  /// lets a new rule take over from `run --each` or from an old rule. The input and the output may
+  /// have been moved here together.
   private boolean isOwn(StoredVersion output, TrackedFile file) {
     if (Stream.of(file.producer(), file.job())
         .anyMatch(job -> job.isPresent() && job.equals(output.stored().producer()))) {
@@ -231,7 +235,8 @@ final class Outputs {
     return sources.of(output, output.key().value().substring(scope.output().path().length()));
   }
 
-  /// People may keep their files in the folder of an output, under other names than its files'.
+  /// Returns whether a job would overwrite this file. Users may keep their own files in an output's
+  /// folder, as long as the names differ from the job's files.
   private boolean wouldBeReplaced(StoredVersion other) {
     return names.program().isEmpty()
         || parts.versions().history(other.bucket(), other.key()).stream()
@@ -239,7 +244,7 @@ final class Outputs {
             .anyMatch(earlier -> earlier.stored().producer().isPresent());
   }
 
-  /// One file of each writer that has files in the place of an output.
+  /// Returns one file from each writer that has files at an output's location.
   private List<StoredVersion> samples(TrackedFile file) {
     Set<Id128> writers = new HashSet<>();
     return files(file)
@@ -261,7 +266,7 @@ final class Outputs {
         .filter(it -> action.mayWrite(it.key().value().substring(place.path().length())));
   }
 
-  /// Deletes the files that the rule has made of an input.
+  /// Deletes the files that the rule produced from an input.
   void delete(TrackedFile file, Files files) {
     BucketName bucket = scope.output().bucket();
     files(file)

@@ -22,21 +22,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Decides what a queued file needs. It changes nothing. Thread-safe.
+/// Decides what to do with queued files, without changing anything. Thread-safe.
 record Planner(
     RuleParts parts, StoredRule rule, RuleLedger ledger, RuleAction action, Outputs outputs) {
   enum Finding {
     INPUT,
     EMPTY_INPUT,
     DELETED,
-    /// The input was moved whole, so its output has to follow.
+    /// The input was moved with its history, so its output has to be moved too.
     MOVED,
-    /// The file is the result of an analysis, and so no input.
+    /// The file is the result of an analysis, so it isn't an input.
     RESULT,
     NO_INPUT
   }
 
-  /// @param planned absent for a file that is not an input
+  /// @param planned empty for a file that isn't an input
   record Plan(TrackedFile queued, Optional<TrackedFile> planned, Finding finding) {
     Plan to(TrackedFile other) {
       return new Plan(queued, Optional.of(other), finding);
@@ -47,7 +47,7 @@ record Planner(
     }
   }
 
-  /// The plans of several files. Of those that want the same output, the first gets it.
+  /// Plans several files. If several need the same output path, the first one gets it.
   List<Plan> plan(List<TrackedFile> files) {
     Map<String, TrackedFile> writers = new HashMap<>();
     List<Plan> plans = new ArrayList<>();
@@ -69,7 +69,8 @@ record Planner(
     return plans;
   }
 
-  /// Only a file that the log of its Delta table counts may get or keep an output.
+  /// Adjusts a plan for a file in a Delta table. Only files that the table's log lists as live may
+  /// get or keep an output.
   private Plan obeyLog(Plan plan, Map<String, DeltaTables.State> logged) {
     DeltaTables.State state = logged.get(plan.queued().input().value());
     if (state == null || !plan.needsJob()) {
@@ -129,7 +130,8 @@ record Planner(
     }
   }
 
-  /// An edit may have changed whether each version has an output.
+  /// Returns whether a record matches the rule's `--each-version` setting, which an edit may have
+  /// changed.
   private boolean isOfThisMode(TrackedFile file) {
     return rule.options().eachVersion()
         ? file.versionOf().isPresent()
@@ -142,7 +144,7 @@ record Planner(
         version.origin().map(ImportOrigin::importedMillis).orElse(version.createdMillis());
     TrackedFile file =
         queued.seen(Optional.of(version.id()), queued.producer()).seenAt(Optional.of(storedMillis));
-    // A file that still grows may not be readable, so its set is not looked for yet.
+    // A file that is still growing may not be readable, so don't look for its companions yet.
     if (quietAt(version) > parts.clock().currentMillis()) {
       return file.waitingUntil(quietAt(version));
     }
@@ -175,7 +177,7 @@ record Planner(
     return quietMillis() == 0 ? 0 : version.createdMillis() + quietMillis();
   }
 
-  /// Whether the next version came within the quiet time.
+  /// Returns whether the next version arrived within the quiet time.
   private boolean grewFurther(StoredVersion version) {
     return quietMillis() > 0
         && parts
@@ -187,7 +189,9 @@ record Planner(
             .isPresent();
   }
 
-  /// A program does read the results of recordings that are elsewhere: that is a chain.
+  /// Returns whether a key is an analysis result that the rule should skip because no pattern
+  /// selects it explicitly. A program does read the results of recordings stored elsewhere, which
+  /// is how rules are chained.
   private boolean isUnnamedResult(String key) {
     RuleScope scope = scope();
     if (!AnalysisResults.includes(key, this::head)

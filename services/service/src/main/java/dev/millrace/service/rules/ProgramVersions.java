@@ -11,14 +11,15 @@ import dev.millrace.wire.task.ResultKey;
 import java.util.List;
 import java.util.Optional;
 
-/// The versions of the built-in programs whose results rules keep up to date: analyses and queries.
+/// Tracks the versions of the built-in programs whose results rules keep up to date: analyses and
+/// queries.
 record ProgramVersions(RuleParts parts) {
   private static final class BuiltInPrograms {
     static final Instructions ALL = Instructions.load();
   }
 
-  /// Returns the digest that a new job of a rule gets in its provenance. It is absent for other
-  /// programs.
+  /// Returns the program digest that a new job of this rule would record in its provenance, or
+  /// empty if the rule runs another kind of program.
   Optional<Sha256> digest(StoredRule rule) {
     if (rule.job().isPresent() && !rule.isQuery()) {
       return Optional.empty();
@@ -44,7 +45,8 @@ record ProgramVersions(RuleParts parts) {
         && isUpgradeFinished();
   }
 
-  /// Until then, the nodes of a cluster may have different versions of a program.
+  /// Returns whether the upgrade is finished. Until then, nodes may run different versions of a
+  /// program.
   boolean isUpgradeFinished() {
     return parts.records().inForce(FeatureFormat.newest());
   }

@@ -9,8 +9,8 @@ import java.util.Optional;
 /// Recomputes a rule's outputs after an upgrade has changed its built-in program. Not thread-safe.
 /// See decision 227.
 ///
-/// It first rewrites `cohort.csv`, so that no outdated result is green. It then queues a few
-/// outdated files whenever nothing else is waiting, so a new arrival never waits behind the
+/// It first rewrites `cohort.csv`, so that no outdated result is shown as green. It then queues a
+/// few outdated files whenever nothing else is waiting, so a new file never waits behind the
 /// backlog.
 record Recomputation(RuleParts parts, StoredRule rule, RuleLedger ledger, RuleAction action) {
   /// How far the files have been checked.
@@ -45,7 +45,7 @@ record Recomputation(RuleParts parts, StoredRule rule, RuleLedger ledger, RuleAc
     return changed && versions.isUpgradeFinished() ? digest : Optional.empty();
   }
 
-  /// Notices a new version of the program, even if the rule is paused.
+  /// Starts recomputing if the program has a new version, even if the rule is paused.
   void begin() {
     Optional<String> digest = newDigest();
     if (digest.isEmpty()) {

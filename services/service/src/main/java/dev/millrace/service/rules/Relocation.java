@@ -16,16 +16,16 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Moves the outputs of inputs that were moved whole, so that their history and their links never
-/// pass to the next file of that name. The outputs move before the ledger changes, so a step that
-/// was interrupted can be repeated. Not thread-safe.
+/// Moves the outputs of inputs that were moved with their history, so that an output's history and
+/// links never pass to the next file with the old name. The outputs move before the ledger changes,
+/// so an interrupted step can be repeated. Not thread-safe.
 final class Relocation {
   private static final Logger LOG = LoggerFactory.getLogger(Relocation.class);
 
   static final int BATCH_OUTPUTS = 100;
 
-  /// @param file with the job that made its output
-  /// @param successor stands for the same file under its new name
+  /// @param file the stored record, with the job that produced its output filled in
+  /// @param successor the record for the same file under its new name
   private record Moved(TrackedFile stored, TrackedFile file, KeyScope to, TrackedFile successor) {}
 
   private final RuleParts parts;
@@ -37,7 +37,7 @@ final class Relocation {
 
   private final Set<ObjectKey> postponed = new HashSet<>();
 
-  // The batch. No two of its moves touch the same input or output.
+  // The current batch. No two of its moves touch the same input or output.
   private final List<Renamed> renames = new ArrayList<>();
   private final List<RuleLedger.Transition> transitions = new ArrayList<>();
   private final Set<ObjectKey> keys = new HashSet<>();
@@ -51,9 +51,9 @@ final class Relocation {
     this.scope = outputs.names().scope();
   }
 
-  /// Follows those of the files that were moved, in their order.
+  /// Handles, in order, each of the given files that has been moved.
   ///
-  /// @return whether there was one
+  /// @return whether any had been moved
   boolean follow(List<TrackedFile> files) {
     List<Moved> all =
         RuleParts.lookUp(files, this::moved).stream().flatMap(Optional::stream).toList();
@@ -68,12 +68,14 @@ final class Relocation {
     return !all.isEmpty();
   }
 
-  /// Whether a file that is still in a job has got this key. It is queued when it is followed.
+  /// Returns whether a file that is still part of a job was moved to this key. The key is queued
+  /// later, when that move is handled.
   boolean isPostponed(ObjectKey key) {
     return postponed.contains(key);
   }
 
-  /// A record of release 0.3 has no version, but its output knows one.
+  /// Detects whether a file was moved. Records from release 0.3 have no version, so it is taken
+  /// from the output.
   private Optional<Moved> moved(TrackedFile stored) {
     TrackedFile file =
         stored.version().isEmpty()
@@ -105,7 +107,8 @@ final class Relocation {
         || keys.contains(successor.key())) {
       flush();
     }
-    // Otherwise the rule's folder was moved, and the paths below it are the same.
+    // If the old name isn't an input, the rule's whole folder was moved, and the relative paths are
+    // unchanged.
     boolean tracked = action.takes(file.input());
     String output = tracked ? outputs.nameOf(moved.to().bucket(), successor) : file.output();
     boolean inPlace =
@@ -131,9 +134,9 @@ final class Relocation {
     }
   }
 
-  /// Adds the move of an output to the batch. It gets a number while its new name is taken.
+  /// Adds the move of an output to the batch. If the new name is taken, a number is appended.
   ///
-  /// @return whether it gets that name
+  /// @return whether the output gets the requested name
   private boolean moveOutput(TrackedFile file, String output, boolean mayStay) {
     KeyScope from = outputs.place(outputs.names().of(file));
     try {
@@ -170,7 +173,8 @@ final class Relocation {
 
   private void flush() {
     if (!renames.isEmpty()) {
-      // It fails if the rule has followed its folder meanwhile, and the files have not left it.
+      // This commit fails if the rule has followed its folder in the meantime, in which case the
+      // files haven't left it.
       ledger.commit(ledger.progress());
       if (!tryToMove(List.copyOf(renames)) && renames.size() > 1) {
         renames.forEach(one -> tryToMove(List.of(one)));
@@ -192,8 +196,8 @@ final class Relocation {
     }
   }
 
-  /// An output that can't move, such as a locked one, stays. [Outputs#claim] then keeps the next
-  /// file of that name from it.
+  /// Logs that an output can't be moved, for example because it is locked. It stays in place, and
+  /// [Outputs#claim] stops the next file with that name from overwriting it.
   private void noteRefusal(MillraceException failure) {
     if (Dispatcher.mayPass(failure) || failure.code() == ErrorCode.PRECONDITION_FAILED) {
       throw failure;

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What a rule does with its files, as its owner. Thread-safe.
+/// The work that a rule performs on its files, on behalf of its owner. Thread-safe.
 sealed interface RuleAction permits AnalysisAction, EachAction, SummaryAction {
-  /// How many files one job takes.
+  /// The maximum number of files per job.
   int mostFiles();
 
-  /// How many jobs of one rule may be under way.
+  /// The maximum number of concurrent jobs for one rule.
   int mostJobs();
 
   /// Whether a file of this name is an input.
@@ -24,33 +24,34 @@ sealed interface RuleAction permits AnalysisAction, EachAction, SummaryAction {
   /// Whether inputs can have companions.
   boolean hasSets();
 
-  /// The path below the rule's folder that the output of a new input gets.
+  /// Returns the output path for a new input, relative to the rule's output folder.
   String outputName(ObjectKey key);
 
   /// Whether an output is a folder of files.
   boolean writesFolders();
 
-  /// Whether the folder of an output may get a file with this path.
+  /// Returns whether a job may write a file with this path inside an output's folder.
   boolean mayWrite(String path);
 
-  /// What its job runs for a file.
+  /// Returns the program to run for a file.
   Program program(TrackedFile file);
 
-  /// Fails when no job would be accepted, whatever its files.
+  /// Fails if no job would be accepted, regardless of its files.
   void check();
 
-  /// The versions of the stored code on which all outputs depend, if they follow its changes. The
-  /// rule checks all its files again when this value changes.
+  /// Returns the versions of the stored code that all outputs depend on, if the outputs should
+  /// track changes to that code. The rule rechecks all its files when this value changes.
   default Optional<String> software() {
     return Optional.empty();
   }
 
-  /// Finds the companions and the output of a queued file. It stays queued if it needs a job.
+  /// Determines the companions and the output of a queued file. The returned file is still queued
+  /// if it needs a job.
   TrackedFile plan(TrackedFile file, StoredVersion current);
 
-  /// Starts a job over files, unless the job exists.
+  /// Submits a job for these files, unless a job with this id already exists.
   void submit(JobId id, List<TrackedFile> files);
 
-  /// The files of an ended job that are at fault, each with the reason.
+  /// Returns the files that were responsible for failures in a finished job, each with its error.
   Map<ObjectKey, ErrorMessage> failures(JobInfo job, List<TrackedFile> files);
 }

@@ -31,12 +31,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Answers [RuleOperations]. The rule of another user is NO_SUCH_RECORD. Thread-safe.
+/// Implements [RuleOperations]. Another user's rule is reported as `NO_SUCH_RECORD`. Thread-safe.
 public final class RuleAdmin {
   record Addition() {}
 
-  /// This kind's one record is rewritten with each definition, so that two of them can't close a
-  /// circle.
+  /// A single record that is rewritten with every rule definition, so that two concurrent
+  /// definitions can't create a cycle between rules.
   static final Kind<Addition> ADDITION =
       new Kind<>("rule-addition", Addition.class, Kind.Access.NONE);
 
@@ -48,7 +48,7 @@ public final class RuleAdmin {
   private final RuleViews views;
   private final Updates updates = new Updates();
 
-  /// @param accountIds gives the id of the account with a name
+  /// @param accountIds looks up an account's id by name
   public RuleAdmin(
       RuleParts parts,
       RuleRunner runner,
@@ -138,7 +138,8 @@ public final class RuleAdmin {
             }));
   }
 
-  /// A rule runs its program with the rights of its owner, so a user can't pass it on.
+  /// Looks up a rule's new owner. A rule runs with its owner's permissions, so only an
+  /// administrator may transfer it.
   private Caller newOwner(Caller caller, String name) {
     Permission.ADMINISTRATOR.check(caller, "owner of a rule");
     return accountIds
@@ -213,8 +214,8 @@ public final class RuleAdmin {
     return views.status(rule);
   }
 
-  /// The cursor goes first, because a rule does nothing without it. Its own record goes last, so
-  /// that a removal that was interrupted can be repeated.
+  /// Removes a rule. The feed cursor is deleted first, because a rule does nothing without it. The
+  /// rule's own record is deleted last, so that an interrupted removal can be repeated.
   private void remove(Caller caller, RuleName name) {
     StoredRule rule = find(caller, name).value();
     rule.buckets().forEach(bucket -> parts.feed(bucket).unsubscribe(rule.subscriber()));

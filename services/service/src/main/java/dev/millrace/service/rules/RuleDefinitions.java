@@ -19,14 +19,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/// Checks the definitions of rules, and stores a changed one. Thread-safe.
+/// Validates rule definitions, and stores edited ones. Thread-safe.
 record RuleDefinitions(RuleParts parts) {
-  /// Each rule costs about ten reads of the catalog a second.
+  /// Each rule costs about ten catalog reads per second.
   private static final int MAX_RULES = 100;
 
   private static final Duration MAX_QUIET = Duration.ofDays(7);
 
-  /// The rule, unless it could never work for this owner.
+  /// Builds a rule from a definition, and fails if it could never work for this owner.
   StoredRule checked(String id, Caller owner, RuleDefinition definition, boolean paused) {
     parts.requireUsable(owner, definition);
     checkForm(definition);
@@ -104,9 +104,10 @@ record RuleDefinitions(RuleParts parts) {
     }
   }
 
-  /// The changes that go with a new definition. They fail if another one comes between.
+  /// Returns the record changes to commit with a new definition. They fail if another definition is
+  /// committed first.
   ///
-  /// @throws MillraceException when it does not fit the other rules
+  /// @throws MillraceException if the rule conflicts with other rules
   List<RecordChange> admission(StoredRule rule) {
     long revision = parts.records().get(RuleAdmin.ADDITION, "").map(Row::revision).orElse(0L);
     checkAmong(
@@ -123,7 +124,8 @@ record RuleDefinitions(RuleParts parts) {
     return changes;
   }
 
-  /// Stores a changed rule. It checks all its files again, unless only its owner is another.
+  /// Stores an edited rule. The rule then rechecks all its files, unless only its owner has
+  /// changed.
   void replace(Row<StoredRule> row, StoredRule after, RecordChange auditEntry) {
     StoredRule before = row.value();
     List<Feed> left =
@@ -140,7 +142,7 @@ record RuleDefinitions(RuleParts parts) {
         after.definition().equals(before.definition())
             && after.bucketIds().equals(before.bucketIds());
     if (!same) {
-      // Release 0.3 would keep the files that the rule does not take any more.
+      // Release 0.3 would keep the files that the rule no longer selects.
       parts.records().requireFormat(FeatureFormat.MOVES);
     }
     ledger.commit(

@@ -18,18 +18,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The records of one rule's files. A commit fails with PRECONDITION_FAILED when another ledger has
-/// committed since this one was opened. So any number of processes may work on a rule at once, and
-/// none acts on an outdated view. Several threads may read, and one may commit.
+/// Reads and updates the records of the files that one rule tracks. A commit fails with
+/// `PRECONDITION_FAILED` if another ledger instance has committed since this one was opened. Any
+/// number of processes may therefore work on a rule at once, and none acts on an outdated view.
+/// Several threads may read, but only one may commit.
 final class RuleLedger {
-  /// Says that a file has a companion.
+  /// An index entry that points from a companion to the file that needs it.
   record Dependent(ObjectKey key) {}
 
   /// The key is `RULE/KEY`.
   static final Kind<TrackedFile> FILES =
       new Kind<>("rule-file", TrackedFile.class, Kind.Access.NONE);
 
-  /// A copy of each file that is not done, under `RULE/STATE/KEY` or `RULE/JOB/KEY`.
+  /// A copy of each file record that isn't done, keyed by `RULE/STATE/KEY` or `RULE/JOB/KEY`.
   static final Kind<TrackedFile> BY_STATE =
       new Kind<>("rule-file-by-state", TrackedFile.class, Kind.Access.NONE);
 
@@ -37,10 +38,11 @@ final class RuleLedger {
   static final Kind<Dependent> BY_COMPANION =
       new Kind<>("rule-file-by-companion", Dependent.class, Kind.Access.NONE);
 
-  /// A file with this many companions fits into one command, also when all are replaced.
+  /// A file with this many companions fits into one command, even if all of them are replaced.
   private static final int MAX_COMPANIONS = 450;
 
-  /// The change of one file's record. A side is absent where there is no record.
+  /// A change to one file's record. `before` is empty for a new record, and `after` for a deleted
+  /// one.
   record Transition(Optional<TrackedFile> before, Optional<TrackedFile> after) {
     Transition(TrackedFile before, TrackedFile after) {
       this(Optional.of(before), Optional.of(after));
@@ -59,7 +61,7 @@ final class RuleLedger {
     this.row = records.get(RuleProgress.KIND, id).orElseThrow(RuleLedger::overtaken);
   }
 
-  /// Whether a file's set is small enough to be stored.
+  /// Returns whether a file's list of companions is small enough to be stored.
   static boolean fits(TrackedFile file) {
     return file.companions().isEmpty()
         || (file.companions().size() <= MAX_COMPANIONS
@@ -78,7 +80,7 @@ final class RuleLedger {
     return records.get(FILES, id + "/" + key).map(Row::value);
   }
 
-  /// The files whose keys are `name`, with or without an ending.
+  /// Returns the files whose key is `name`, with or without an extension.
   Stream<TrackedFile> filesNamed(String name) {
     return Stream.concat(
             records.get(FILES, id + "/" + name).stream(),
@@ -124,7 +126,8 @@ final class RuleLedger {
     return records.stream(BY_COMPANION, companionPrefix(companion)).map(it -> it.value().key());
   }
 
-  /// Commits in as many commands as it takes. Each file changes atomically with the counts.
+  /// Applies transitions, using as many commands as needed. Each file's record changes atomically
+  /// with the counts.
   void apply(List<Transition> transitions) {
     List<RecordChange> changes = new ArrayList<>();
     RuleProgress next = progress();
@@ -150,7 +153,8 @@ final class RuleLedger {
     }
   }
 
-  /// The catalog makes changes in order, so a record that is deleted and put stays.
+  /// Returns the record changes for a transition. The catalog applies changes in order, so a record
+  /// that is deleted and then put remains.
   private List<RecordChange> changes(Transition transition) {
     List<RecordChange> changes = new ArrayList<>();
     transition

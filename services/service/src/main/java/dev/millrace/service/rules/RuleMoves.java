@@ -25,9 +25,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Lets a rule follow the folders of its inputs and its outputs. It changes before the first file
-/// moves, and waits for the last one. [OutputMoves] says which outputs go along, and [Relocation]
-/// moves the others afterwards. Thread-safe.
+/// Updates a rule when its input or output folder is moved. The rule is changed before the first
+/// file moves, and waits until the last one has moved. [OutputMoves] determines which outputs are
+/// included in the move, and [Relocation] moves the others afterwards. Thread-safe.
 public final class RuleMoves implements MoveParticipant {
   private static final String SUBJECT = "rule";
 
@@ -174,8 +174,9 @@ public final class RuleMoves implements MoveParticipant {
         old.options());
   }
 
-  /// Why a rule can't follow. A person who does not manage it must not lead it to other people's
-  /// files, or its results to another bucket.
+  /// Returns the reason why a rule can't follow a move, if there is one. Someone who doesn't manage
+  /// the rule must not be able to redirect it to other people's files, or its results to another
+  /// bucket.
   private Optional<String> obstacle(Move move, StoredRule rule) {
     RuleScope scope = rule.scope();
     if (!parts.records().inForce(FeatureFormat.MOVES)) {
@@ -247,13 +248,15 @@ public final class RuleMoves implements MoveParticipant {
         .filter(rule -> !isMoved(move, rule) && hasResults(rule))
         .forEach(rule -> cancelJobsOfMovedOutputs(move, rule));
     for (StoredRule rule : parts.rules().filter(it -> isMoved(move, it)).toList()) {
-      // Another rule was added or edited after the plan, and is in the way. The move goes on.
+      // If a rule that was added or edited after the plan conflicts with this one, the move
+      // continues anyway.
       Failures.tolerating(
           ErrorCode.INVALID_ARGUMENT, () -> Records.retrying(() -> follow(move, rule.name())));
     }
   }
 
-  /// These jobs would write to the old name, which a `Deny` leaves at the end of the move.
+  /// Cancels the jobs that would write under the old name, which a `Deny` statement stops covering
+  /// when the move finishes.
   private void cancelJobsOfMovedOutputs(Move move, StoredRule rule) {
     var names = new OutputNames(rule, parts.ledger(rule));
     RuleScope scope = names.scope();

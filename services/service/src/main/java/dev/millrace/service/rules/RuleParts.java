@@ -35,13 +35,15 @@ import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// What rules are built on.
+/// The dependencies of the rule classes.
 ///
-/// @param records shared, because it remembers the format in force, which costs a write to find out
-/// @param engine without a check of rights
-/// @param accounts gives the present caller for the id of an account, unless it is disabled or gone
-/// @param erasing whether an erasure is under way
-/// @param mover is asked late, because rules take part in its moves
+/// @param records a shared instance, because it caches the active format, which costs a write to
+///   determine
+/// @param engine the engine, without permission checks
+/// @param accounts returns the current caller for an account id, or empty if the account is
+///   disabled or removed
+/// @param erasing tests whether an erasure is in progress
+/// @param mover supplied lazily, because rules are themselves participants in moves
 public record RuleParts(
     Catalog catalog,
     Records records,
@@ -53,7 +55,7 @@ public record RuleParts(
     Supplier<Moves> mover,
     IdSource ids,
     Clock clock) {
-  /// Queries that are sent at the same time share a round of the masters.
+  /// Concurrent queries share one round trip among the masters.
   private static final int LOOKUPS_AT_ONCE = 32;
 
   static <T, R> List<R> lookUp(Collection<T> things, Function<T, R> query) {
@@ -102,7 +104,7 @@ public record RuleParts(
     return records().stream(StoredRule.KIND, "").map(Row::value);
   }
 
-  /// The other rules whose outputs could have the names of this one's.
+  /// Returns the other rules whose output names could collide with this rule's.
   Stream<StoredRule> neighbours(StoredRule rule) {
     RuleScope scope = rule.scope();
     return rules()
@@ -128,9 +130,9 @@ public record RuleParts(
         .toList();
   }
 
-  /// The caller as which a rule acts at this moment.
+  /// Returns the caller that a rule currently acts as.
   ///
-  /// @throws MillraceException of the kind USER when the rule must not work
+  /// @throws MillraceException of kind `USER` if the rule must not run
   Caller owner(StoredRule rule) {
     Caller owner = account(rule);
 
@@ -143,7 +145,7 @@ public record RuleParts(
     return owner;
   }
 
-  /// The owner of a rule, whatever its rights.
+  /// Returns a rule's owner, without checking the owner's permissions.
   Caller account(StoredRule rule) {
     return accounts
         .apply(rule.owner().id())
@@ -153,7 +155,8 @@ public record RuleParts(
                     .formatted(rule.owner().name(), rule.name())));
   }
 
-  /// Fails unless the owner has the rights that a rule needs, and its bucket the versions.
+  /// Fails unless the owner has the permissions that the rule needs, and the bucket is versioned if
+  /// the rule requires that.
   void requireUsable(Caller owner, RuleDefinition rule) {
     RuleScope scope = RuleScope.of(rule);
     RuleOptions options = rule.options().orElse(RuleOptions.USUAL);

@@ -12,20 +12,22 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// How far a rule has come. It is stored under the rule's id, and each commit of [RuleLedger]
-/// replaces it.
+/// A rule's progress. It is stored under the rule's id, and replaced by every commit of
+/// [RuleLedger].
 ///
-/// @param writer distinguishes the ledger that has written it from all others
-/// @param counts of the files, by the name of their state
-/// @param outcomes grows whenever a file gets or loses its outcome
-/// @param jobs that have files. Each is stored here before it is submitted
-/// @param scanAfter the key after which a listing of the folder goes on; absent when none is due
-/// @param problem why the rule could not work at its last step
-/// @param quietMillis the first end of a quiet time for which a file waits
-/// @param leavesResults whether it has left out the result of an analysis
-/// @param software what [RuleAction#software] gave at the start of the last listing
-/// @param programDigest the version of the built-in program that the rule has last seen
-/// @param recomputing present while outputs of an earlier version may be left
+/// @param writer identifies the ledger instance that wrote this record
+/// @param counts the number of files in each state, by state name
+/// @param outcomes a counter that increases whenever a file enters or leaves the done or failed
+///   state
+/// @param jobs the jobs that have files assigned. Each is stored here before it is submitted
+/// @param scanAfter the key after which the scan of the input folder continues; empty if no scan is
+///   due
+/// @param problem why the rule couldn't work in its last step
+/// @param quietMillis the earliest end of a quiet time that a file is waiting for
+/// @param leavesResults whether the rule has skipped an analysis result
+/// @param software the value of [RuleAction#software] at the start of the last scan
+/// @param programDigest the version of the built-in program that the rule last saw
+/// @param recomputing present while outputs from an earlier program version may remain
 /// @param errorInfo the code and details of `problem`, from feature format 13 on
 record RuleProgress(
     String writer,
@@ -65,7 +67,7 @@ record RuleProgress(
               "a node is not responding, so the rule will retry: see 'millrace health'")
           .with(ErrorInfo.REASON, "outage");
 
-  /// Counts those of the incomplete files that wait for room, from format 11 on.
+  /// The key in `counts` for incomplete files that are waiting for quota, from format 11 on.
   private static final String NO_ROOM = "NO_ROOM";
 
   record Batch(JobId job, boolean submitted) {}

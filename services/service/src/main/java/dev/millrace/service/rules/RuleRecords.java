@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What alerts, retention and erasures need of the stored rules. Thread-safe.
+/// Access to the stored rules for alerts, retention and erasures. Thread-safe.
 public record RuleRecords(Records records) {
   /// This many failed files of a rule get an alert of their own.
   private static final int NAMED_FAILURES = 5;
@@ -38,9 +38,10 @@ public record RuleRecords(Records records) {
         CohortWriter.KIND);
   }
 
-  /// A rule that was blocked at its last step. One that waits for a node is not.
+  /// A rule that was blocked in its last step. A rule that is only waiting for a node doesn't
+  /// count.
   ///
-  /// @param outcomes grows when the rule works
+  /// @param outcomes a counter that increases as the rule processes files
   public record BlockedRule(
       String name, String owner, KeyScope input, KeyScope output, String reason, long outcomes) {}
 
@@ -79,12 +80,13 @@ public record RuleRecords(Records records) {
         false);
   }
 
-  /// What the rule of a name tells the receivers of the alerts about its findings.
+  /// Returns how much detail about its findings the named rule sends to alert recipients.
   public Optional<RuleOperations.FindingDetail> findings(String name) {
     return records.get(StoredRule.KIND, name).flatMap(row -> row.value().options().findings());
   }
 
-  /// The alerts that hold, by their keys. They give no file's reason, which may quote its content.
+  /// Returns the active alerts, by key. They omit a file's error message, which may quote its
+  /// content.
   public Map<String, String> alerts() {
     Map<String, String> alerts = new TreeMap<>();
     rules()
@@ -137,7 +139,7 @@ public record RuleRecords(Records records) {
     }
   }
 
-  /// The files that are shipped with the commands of rules. They must not expire.
+  /// Returns the files that are shipped with rules' commands, which must not expire.
   public Stream<VersionId> shippedFiles() {
     return rules()
         .flatMap(rule -> rule.job().stream())
@@ -145,19 +147,21 @@ public record RuleRecords(Records records) {
         .flatMap(ref -> ref.version().stream());
   }
 
-  /// Deletes what rules know about erased files.
+  /// Deletes the rules' records about erased files.
   public void forget(BucketName bucket, Predicate<ObjectKey> erased, IdSource ids) {
     for (StoredRule rule : rules().filter(it -> it.buckets().contains(bucket)).toList()) {
       Records.retry(() -> {
         var ledger = new RuleLedger(records, rule, ids);
-        // An erased recording that had left the rule has a row, but no record.
+        // An erased recording that had left the rule has a row in the summary, but no ledger
+        // record.
         RuleProgress progress =
             ledger
                 .progress()
                 .withCohortDue()
                 .withRecomputing(
                     ledger.progress().recomputing().map(_ -> Recomputation.Cursor.START));
-        // This stops a step that is under way. The position of a listing is a name, too.
+        // This commit aborts any step in progress. The scan position is reset because it is a file
+        // name too.
         ledger.commit(progress.scanAfter().isPresent() ? progress.rescanning() : progress);
         if (!rule.definition().bucket().equals(bucket)) {
           return;

@@ -16,8 +16,8 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Advances all rules. It keeps nothing that another process needs to take over. Thread-safe. See
-/// decision 119.
+/// Runs all rules in the background. It keeps no state that another process would need in order to
+/// take over. Thread-safe. See decision 119.
 public final class RuleRunner {
   private static final Logger LOG = LoggerFactory.getLogger(RuleRunner.class);
 
@@ -32,7 +32,8 @@ public final class RuleRunner {
     this.duties = duties;
   }
 
-  /// Works until the result is closed. Each rule has its own thread, so none holds up another.
+  /// Runs the rules until the returned registration is closed. Each rule has its own thread, so
+  /// none can delay another.
   public Registration start() {
     return duties.startEach(
         Duty.RULES,
@@ -46,7 +47,7 @@ public final class RuleRunner {
         });
   }
 
-  /// Does one step of a rule, unless this process is doing one.
+  /// Runs one step of a rule, unless this process is already running one.
   void advance(StoredRule rule) {
     steps(rule).forEach((subject, step) -> duties.runOnce(Duty.RULES, subject, step));
   }
@@ -62,8 +63,8 @@ public final class RuleRunner {
     return steps;
   }
 
-  /// During an erasure, a job would make new results of what is being erased. During a move, only a
-  /// part of the files is there.
+  /// Runs a step unless an erasure or a move is in progress. During an erasure, a job would create
+  /// new results from the data being erased. During a move, only some of the files are in place.
   private void unlessWaiting(StoredRule rule, Runnable step) {
     if (parts.erasing().getAsBoolean() || parts.isMoving(rule)) {
       DutyRun.skipped();
@@ -74,7 +75,8 @@ public final class RuleRunner {
 
   private void step(StoredRule rule) {
     RuleLedger ledger = parts.ledger(rule);
-    // A later change to the rule makes the ledger's commits fail, and this finds an earlier one.
+    // A later change to the rule makes the ledger's commits fail. This check detects an earlier
+    // change.
     if (!parts
         .records()
         .get(StoredRule.KIND, rule.name())
@@ -119,7 +121,7 @@ public final class RuleRunner {
     return problem.map(ErrorMessage::text).equals(ledger.progress().problem());
   }
 
-  /// Returns the refusal of a quota that blocks the rule.
+  /// Does the work of one step, and returns the quota error that blocks the rule, if there is one.
   private Optional<ErrorMessage> work(StoredRule rule, RuleLedger ledger) {
     Caller owner = parts.owner(rule);
     RuleAction action = parts.action(rule, owner);

@@ -26,7 +26,7 @@ record RuleScope(BucketName bucket, KeySelection selection, KeyScope output) {
         new KeyScope(rule.outputBucket(), rule.outputFolder()));
   }
 
-  /// The folder that has all inputs.
+  /// Returns the folder that contains all inputs.
   KeyScope input() {
     return new KeyScope(
         bucket, selection.prefix().substring(0, selection.prefix().lastIndexOf('/') + 1));
@@ -56,8 +56,8 @@ record RuleScope(BucketName bucket, KeySelection selection, KeyScope output) {
     return input().covers(KeyScope.of(changed, entry.key()));
   }
 
-  /// Whether a change is a commit or checkpoint of a Delta table in or around the folder of the
-  /// inputs.
+  /// Returns whether a change is a commit or checkpoint of a Delta table that is inside the input
+  /// folder or contains it.
   boolean commitsToInput(BucketName changed, FeedEntry entry) {
     return bucket.equals(changed)
         && !entry.type().deletes()
@@ -98,7 +98,8 @@ record RuleScope(BucketName bucket, KeySelection selection, KeyScope output) {
         && Stream.of(one, other).allMatch(rule -> StoredRule.summaryName(rule).isEmpty());
   }
 
-  /// The names of rules by which the outputs of `added` come back to it, with its own at both ends.
+  /// Finds a chain of rules through which `added` would read its own outputs. Returns their names,
+  /// starting and ending with that of `added`.
   static Optional<List<String>> cycle(RuleDefinition added, List<RuleDefinition> others) {
     return pathTo(added, added, others, new HashSet<>());
   }

@@ -25,10 +25,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Describes rules for people. Thread-safe.
+/// Builds the status and details of rules for display to users. Thread-safe.
 record RuleViews(RuleParts parts) {
   RuleStatus status(StoredRule rule) {
-    // In this order, a change is either unread or in the progress.
+    // Read the feed before the progress, so that every change shows up in at least one of them.
     boolean behind = rule.buckets().stream().anyMatch(bucket -> isBehind(rule, bucket));
     Feed.Batch unread = unread(rule, rule.definition().bucket());
     RuleLedger ledger = parts.ledger(rule);
@@ -99,7 +99,8 @@ record RuleViews(RuleParts parts) {
         : Optional.empty();
   }
 
-  /// What people see who do not manage the rule. A command may have a secret, so it is left out.
+  /// Returns the view for users who don't manage the rule. It omits the command, which may contain
+  /// a secret.
   OtherRule summary(StoredRule rule) {
     RuleStatus status = status(rule);
     return new OtherRule(
@@ -142,7 +143,8 @@ record RuleViews(RuleParts parts) {
     };
   }
 
-  /// An owner who has lost the right to read the folder gets no names.
+  /// Returns a rule's details. File names are omitted if the caller may no longer read the input
+  /// folder.
   RuleDetails details(Caller caller, StoredRule rule) {
     RuleLedger ledger = parts.ledger(rule);
     KeyScope input = rule.scope().input();

@@ -17,10 +17,12 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A rule in the catalog, under its name. It grants nothing: each job needs the owner's rights.
+/// The catalog record of a rule, keyed by its name. A rule grants no permissions: each job runs
+/// with the owner's.
 ///
-/// @param id begins the keys of its other records, and is never reused
-/// @param bucketIds of input and output, so that a new bucket of the same name is noticed
+/// @param id the prefix of the keys of the rule's other records. It is never reused
+/// @param bucketIds the ids of the input and output buckets, used to detect a new bucket with the
+///   same name
 record StoredRule(
     String id, JobOwner owner, RuleDefinition definition, List<Long> bucketIds, boolean paused) {
   static final Kind<StoredRule> KIND = new Kind<>("rule", StoredRule.class, Kind.Access.NONE);
@@ -47,7 +49,8 @@ record StoredRule(
     return "rule-" + id;
   }
 
-  /// The buckets whose feeds the rule reads: for arrivals, and for changes to outputs.
+  /// Returns the buckets whose change feeds the rule reads, to notice new inputs and changes to
+  /// outputs.
   List<BucketName> buckets() {
     return Stream.of(definition.bucket(), definition.outputBucket()).distinct().toList();
   }
@@ -60,7 +63,8 @@ record StoredRule(
     return definition.options().orElse(RuleOptions.USUAL);
   }
 
-  /// The request that has its program and options; absent for an analysis.
+  /// Returns the job request that holds the rule's program and options, or empty for an analysis
+  /// rule.
   Optional<JobRequest> job() {
     return job(definition);
   }
@@ -69,7 +73,7 @@ record StoredRule(
     return rule.job().map(json -> JobJson.request(JsonObject.parse(json.getBytes(UTF_8))));
   }
 
-  /// The name of its only output, if it runs one query over all its files.
+  /// Returns the name of the rule's single output, if it runs one query over all its files.
   Optional<String> summaryName() {
     return summaryName(definition);
   }
@@ -85,7 +89,7 @@ record StoredRule(
     return job().filter(job -> job.program().isQuery()).isPresent();
   }
 
-  /// Whether the rule keeps a file about all its inputs.
+  /// Returns whether the rule maintains a summary file that covers all its inputs.
   boolean summarizes() {
     return definition.template().isPresent() || summaryName().isPresent();
   }

@@ -31,12 +31,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Runs one query over all files of a rule. A file has no job and no output of its own: it is done
-/// when the rule has seen it, and [CohortWriter] calls [#write] after each change.
+/// The rule action that runs one query over all of a rule's files. Individual files have no job or
+/// output. A file is done as soon as the rule has seen it, and [CohortWriter] calls [#write] after
+/// each change.
 ///
-/// @param each the same query as a program for each file
+/// @param each the action that would run the same query on each file
 record SummaryAction(EachAction each) implements RuleAction {
-  /// This is one more than a query takes, so that its job refuses a longer list.
+  /// One more than a query accepts, so that the job rejects a list that is too long.
   private static final int MAX_FILES = 10_001;
 
   private static final Duration POLL = Duration.ofSeconds(1);
@@ -96,8 +97,8 @@ record SummaryAction(EachAction each) implements RuleAction {
     return file.planned(List.of(), "").done();
   }
 
-  /// Only the rule's earlier program can have left a job that is not submitted. Its files are
-  /// queued again when the job is not found.
+  /// Does nothing. An unsubmitted job can only be left over from the rule's previous program, and
+  /// its files are requeued when the job isn't found.
   @Override
   public void submit(JobId id, List<TrackedFile> files) {}
 
@@ -106,9 +107,9 @@ record SummaryAction(EachAction each) implements RuleAction {
     return Map.of();
   }
 
-  /// Computes the summary, unless the stored one was made of the same versions.
+  /// Computes the summary, unless the stored one was computed from the same versions.
   ///
-  /// @throws MillraceException of a retryable kind when the rule or its files have changed
+  /// @throws MillraceException of a retryable kind if the rule or its files have changed
   void write(StoredRule rule, RuleLedger ledger) {
     RuleScope scope = each.scope();
     ObjectRef output =
@@ -159,7 +160,8 @@ record SummaryAction(EachAction each) implements RuleAction {
     }
   }
 
-  /// Obeys the logs of Delta tables that are not among the files. The query obeys the others.
+  /// Drops the files that their Delta table has removed, for tables whose log isn't among the
+  /// inputs. The query applies the other logs itself.
   private List<ObjectRef> withoutRemoved(List<ObjectRef> files) {
     List<String> keys = files.stream().map(file -> file.key().value()).toList();
     Set<String> withLogs =
@@ -208,11 +210,12 @@ record SummaryAction(EachAction each) implements RuleAction {
       long cutoff =
           job.spec().options().overwrite().flatMap(Overwrite::cutoff).orElse(Long.MAX_VALUE);
       if (each.parts().versions().find(output).filter(it -> it.sequence() > cutoff).isPresent()) {
-        // The next attempt finds out whether the new file is a summary or a person's file.
+        // The next attempt will find out whether the new file is a summary or a user's own file.
         throw new MillraceException(
             ErrorCode.UNAVAILABLE, "rule: its summary has changed: try again");
       }
-      // Whatever has ended the job, the rule must not retry it by itself. It does wait for a quota.
+      // The rule must not retry a failed job automatically, except that it waits for quota to
+      // become available.
       ErrorInfo info = job.errorInfo().orElse(ErrorInfo.of(ErrorCode.JOB_FAILED));
       boolean overQuota = job.error().flatMap(Quota::refused).isPresent();
       throw new MillraceException(

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// What a rule knows about one input.
+/// A rule's record of one input file.
 ///
 /// ```
 /// an arrival ──► QUEUED ──► RUNNING ──► DONE or FAILED
@@ -26,17 +26,19 @@ import java.util.function.Consumer;
 ///               INCOMPLETE
 /// ```
 ///
-/// @param key names its output. Where each version has an output, it has the version's time
-/// @param companions the other files of its set, also those that are missing
-/// @param output the path of an analysis below the rule's folder; empty until that is known
-/// @param reason why it is INCOMPLETE or FAILED
-/// @param setbacks how many of its jobs have failed without naming an input as the cause
-/// @param version that the rule has last seen, by which a move is noticed
-/// @param versionOf the real key, where each version has an output
-/// @param producer the job that made its output
-/// @param quietMillis the end of the quiet time for which it waits
+/// @param key the key that determines the output's name. With one output per version, it includes
+///   the version's timestamp
+/// @param companions the other files of its set, including missing ones
+/// @param output the path of an analysis result, relative to the rule's output folder; empty until
+///   it is known
+/// @param reason why the file is `INCOMPLETE` or `FAILED`
+/// @param setbacks how many of its jobs have failed without identifying an input as the cause
+/// @param version the version that the rule last saw, used to detect moves
+/// @param versionOf the file's real key, if each version has its own output
+/// @param producer the job that produced the output
+/// @param quietMillis the end of the quiet time that the file is waiting for
 /// @param seenMillis when `version` was stored or got this name. It distinguishes later moves from
-///   earlier ones when that version is gone
+///   earlier ones once that version no longer exists
 /// @param errorInfo the code and details of `reason`, from feature format 13 on
 record TrackedFile(
     ObjectKey key,
@@ -67,8 +69,8 @@ record TrackedFile(
     return of(key, Optional.empty(), Optional.empty());
   }
 
-  /// One version of a file. Its name has the stamp of its id. A key that leaves no room for these
-  /// stands for the current version.
+  /// Creates the record for one version of a file, with the version's timestamp added to the key.
+  /// If the key would become too long, the record stands for the current version instead.
   static TrackedFile of(ObjectKey key, VersionId version) {
     String suffix = AnalysedFiles.stamp(version);
     return key.utf8().length + suffix.length() > Limits.KEY_BYTES
@@ -102,12 +104,12 @@ record TrackedFile(
     return of(key, versionOf.flatMap(_ -> version), versionOf);
   }
 
-  /// The key under which it is stored.
+  /// Returns the key under which the input file is actually stored.
   ObjectKey input() {
     return versionOf.orElse(key);
   }
 
-  /// What a job reads.
+  /// Returns the reference that a job reads.
   ObjectRef in(BucketName bucket) {
     return new ObjectRef(bucket, input(), versionOf.flatMap(_ -> version));
   }
@@ -124,7 +126,7 @@ record TrackedFile(
     return state == State.RUNNING || state == State.OUTDATED;
   }
 
-  /// The file after it, one of its companions or its output has changed.
+  /// Returns the record after a change to the file, to one of its companions or to its output.
   TrackedFile changed() {
     return inJob() ? to(State.OUTDATED, job, "", setbacks) : queued(0);
   }

@@ -4,11 +4,12 @@ import dev.millrace.client.operation.UploadOperations.Upload;
 import dev.millrace.records.Kind;
 import java.util.Optional;
 
-/// The record of an unfinished upload. Its key is `OWNER.ID`, so a caller finds only own uploads.
+/// The record of an unfinished upload. Its key is `OWNER.ID`, so callers can find only their own
+/// uploads.
 ///
-/// @param modified in the form of `Instant.toString`
-/// @param parts how many hold the bytes before the offset
-/// @param cutoff a file that was stored after it must not be replaced
+/// @param modified the file's modification time, in the format of `Instant.toString`
+/// @param parts the number of parts that hold the bytes before the offset
+/// @param cutoff a catalog sequence number. A file stored after it must not be replaced
 record OpenUpload(
     Upload upload,
     Optional<String> modified,
@@ -17,7 +18,8 @@ record OpenUpload(
     Optional<Long> cutoff) {
   static final Kind<OpenUpload> OPEN = new Kind<>("upload", OpenUpload.class, Kind.Access.NONE);
 
-  /// Replaces the other record, under the same key, for a client that has lost the last answer.
+  /// Replaces the open record, under the same key, so that a client that missed the last response
+  /// can still get the result.
   static final Kind<Upload> FINISHED =
       new Kind<>("finished-upload", Upload.class, Kind.Access.NONE);
 
@@ -25,7 +27,7 @@ record OpenUpload(
     return owner + "." + id;
   }
 
-  /// The state after more bytes.
+  /// Returns the upload's state after more bytes have been stored.
   Upload advanced(long bytes, long expiresMillis) {
     return new Upload(
         upload.id(),

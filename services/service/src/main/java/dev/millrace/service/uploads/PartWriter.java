@@ -38,8 +38,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Writes the next part of an upload, and commits it together with the upload's record. So of two
-/// writers that began at the same offset only one succeeds. Thread-safe.
+/// Writes the next part of an upload, and commits it together with the upload's record. If two
+/// writers start at the same offset, only one succeeds. Thread-safe.
 record PartWriter(
     Records records,
     StoredParts parts,
@@ -47,8 +47,8 @@ record PartWriter(
     MasterKeys keys,
     IdSource ids,
     Clock clock) {
-  /// A part ends after this many bytes, or at the end of a chunk after [#PART_TIME]. A node that is
-  /// killed loses only the part that it is writing.
+  /// A part ends after this many bytes, or at the first chunk boundary after [#PART_TIME]. A node
+  /// that is killed loses only the part that it is writing.
   private static final long PART_BYTES = 32L * Limits.CHUNK_BYTES;
 
   private static final Duration PART_TIME = Duration.ofSeconds(10);
@@ -56,9 +56,10 @@ record PartWriter(
   /// With this many parts, the manifest of the largest file still fits into a command.
   private static final int MAX_PARTS = 100_000;
 
-  /// Stores the block that `body` has read, and further ones. The last part commits the file.
+  /// Stores one part, starting with the block that `body` has already read. The last part commits
+  /// the file.
   ///
-  /// @throws MillraceException INPUT_CHANGED when the record has changed since it was read
+  /// @throws MillraceException `INPUT_CHANGED` if the record has changed since it was read
   Upload write(Row<OpenUpload> row, UploadBody body) {
     OpenUpload open = row.value();
     if (open.parts() >= MAX_PARTS) {
@@ -119,8 +120,8 @@ record PartWriter(
     return new Precondition.Matches(etag.get());
   }
 
-  /// The chunks are written as pieces of the final version. So they follow the policy of its
-  /// bucket, and `catalog rebuild` finds the file.
+  /// Writes a part's chunks as pieces of the final version, so that they follow its bucket's
+  /// storage policy and `catalog rebuild` can find the file.
   private Written fill(OpenUpload open, WrappedKey key, ResumableMd5 md5, UploadBody body) {
     Upload upload = open.upload();
     boolean whole = open.parts() == 0 && body.endsFile();

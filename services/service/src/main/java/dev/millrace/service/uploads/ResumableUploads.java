@@ -42,7 +42,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/// The uploads of all callers. All their state is in the catalog. Thread-safe. See decision 40.
+/// Implements resumable uploads for all callers. All their state is stored in the catalog.
+/// Thread-safe. See decision 40.
 public final class ResumableUploads {
   private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
 
@@ -81,7 +82,7 @@ public final class ResumableUploads {
     handlers.add(UploadOperations.LIST_UPLOADS, this::list);
   }
 
-  /// The uploads of one caller, with the rights that the caller has.
+  /// Returns one caller's view of the uploads, with that caller's permissions.
   public Uploads of(Caller caller) {
     return new OfCaller(caller);
   }
@@ -116,7 +117,8 @@ public final class ResumableUploads {
         ErrorCode.NO_SUCH_RECORD, "upload: no such upload, or it has expired: start a new one");
   }
 
-  /// The catalog's message for a missing bucket may suggest the bucket of another user.
+  /// Runs a step, and removes the suggestions from a missing-bucket error, because they may name
+  /// another user's bucket.
   private static <T> T withoutSuggestion(BucketName bucket, Supplier<T> step) {
     try {
       return step.get();
@@ -239,9 +241,9 @@ public final class ResumableUploads {
       return OpenUpload.key(caller.id(), id);
     }
 
-    /// The state of an upload that the caller may use.
+    /// Returns an upload's state, after checking that the caller may use it.
     ///
-    /// @param open its record while it is unfinished
+    /// @param open the upload's record, if it is unfinished
     private Upload state(String id, Optional<Row<OpenUpload>> open) {
       Upload upload =
           open.map(row -> row.value().upload())

@@ -8,9 +8,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// The requests that are storing bytes at this gateway. A client whose connection has broken asks
-/// for the offset at once, while its last bytes are still being stored. Waiting for them spares it
-/// a conflict. Nothing else depends on this class. Thread-safe.
+/// Tracks the requests that are currently storing upload data at this gateway. A client whose
+/// connection has broken asks for the offset immediately, while its last bytes are still being
+/// stored. Waiting for them saves the client a conflict. Nothing else depends on this class.
+/// Thread-safe.
 final class RunningAppends {
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(3);
 
@@ -27,7 +28,7 @@ final class RunningAppends {
     }
   }
 
-  /// Waits a short time for the end of the latest request for an upload.
+  /// Waits briefly for an upload's latest request to finish.
   void await(String upload) {
     CountDownLatch ended = running.get(upload);
     try {

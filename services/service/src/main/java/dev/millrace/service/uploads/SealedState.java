@@ -11,12 +11,13 @@ import dev.millrace.wire.seal.MasterKeys;
 import java.util.Arrays;
 import java.util.Base64;
 
-/// The secrets of an upload: the data key of all its parts, and the state of its MD5. That state
-/// has bytes of the file, so it is sealed as inline content is.
+/// The encrypted secrets of an upload: the data key for all its parts, and the state of its MD5
+/// computation. That state contains bytes of the file, so it is encrypted in the same way as inline
+/// content.
 ///
-/// @param wrappedKey in base 64
-/// @param sealedAs the local number of the id under which the state is sealed
-/// @param md5 in base 64
+/// @param wrappedKey the wrapped data key, in Base64
+/// @param sealedAs the local number of the chunk id under which the state is encrypted
+/// @param md5 the encrypted MD5 state, in Base64
 record SealedState(int masterKeyNumber, String wrappedKey, long sealedAs, String md5) {
   private static final int TAG_BYTES = SealedChunk.SEALED_FRAME_BYTES - Limits.FRAME_BYTES;
 
@@ -34,7 +35,7 @@ record SealedState(int masterKeyNumber, String wrappedKey, long sealedAs, String
         base64.encodeToString(sealed));
   }
 
-  /// The data key under the current master key, which may be newer than the record.
+  /// Returns the data key wrapped with the current master key, which may be newer than the record.
   WrappedKey dataKey(MasterKeys keys) {
     return keys.rewrap(stored());
   }

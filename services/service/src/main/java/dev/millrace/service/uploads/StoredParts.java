@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class StoredParts {
   private static final Logger LOG = LoggerFactory.getLogger(StoredParts.class);
 
-  /// Parts that are destroyed at the same time, so that they share a write of the log.
+  /// The number of parts destroyed concurrently, so that they share one log write.
   private static final int PAGE_PARTS = 64;
 
   private final Catalog catalog;
@@ -52,7 +52,7 @@ final class StoredParts {
     }
   }
 
-  /// The chunks of the first `count` parts; absent when one of them is gone.
+  /// Returns the combined manifest of the first `count` parts, or empty if one of them is missing.
   Optional<Manifest> manifest(String upload, int count) {
     List<Manifest> manifests = new ArrayList<>(count);
     for (int number = 0; number < count; number++) {
@@ -68,8 +68,8 @@ final class StoredParts {
     return Optional.of(Manifest.concatenation(manifests));
   }
 
-  /// Destroys the parts of an upload whose record is gone. It does not fail: [UploadExpiry] finds
-  /// what is left.
+  /// Destroys the parts of an upload whose record has been deleted. Errors are ignored, because
+  /// [UploadExpiry] cleans up what is left.
   void destroy(String upload) {
     try {
       eachPage(
@@ -94,7 +94,7 @@ final class StoredParts {
     }
   }
 
-  /// Names each upload that has parts.
+  /// Calls `action` with the key of each upload that has parts.
   void eachUpload(Consumer<String> action) {
     eachPage(
         "",
@@ -112,7 +112,7 @@ final class StoredParts {
           Failures.emptyOn(
               ErrorCode.NO_SUCH_BUCKET, () -> catalog.query(new CatalogQuery.ListObjects(request)));
       page.ifPresent(action);
-      // The version that the cursor names may be destroyed by now.
+      // Continue by key alone, because the cursor's version may have been destroyed by now.
       after =
           page.flatMap(ListPage::next)
               .map(next -> new ListRequest.Cursor(next.key(), Optional.empty()));

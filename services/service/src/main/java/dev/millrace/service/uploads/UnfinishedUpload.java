@@ -18,10 +18,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A resumable or a multipart upload that has not ended.
+/// A resumable or multipart upload that is still in progress.
 ///
-/// @param parts the folder of its parts
-/// @param abort ends it, unless it has ended
+/// @param parts the folder that holds its parts
+/// @param abort aborts the upload, unless it has already finished
 public record UnfinishedUpload(KeyScope file, KeyScope parts, Runnable abort) {
   /// The uploads of the files that a scope covers.
   public static List<UnfinishedUpload> within(Catalog catalog, KeyScope scope) {

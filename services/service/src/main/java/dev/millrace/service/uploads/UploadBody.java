@@ -18,7 +18,7 @@ final class UploadBody {
   private boolean ended;
   private @Nullable IOException failure;
 
-  /// @param missingBytes what the upload still lacks
+  /// @param missingBytes the number of bytes that the upload still needs
   UploadBody(InputStream source, long missingBytes) {
     this.source = source;
     this.missingBytes = missingBytes;
@@ -31,10 +31,11 @@ final class UploadBody {
         "upload: the body goes past the length that was declared: send only the missing bytes, or begin a new upload");
   }
 
-  /// Reads the next block, which is full unless it is the last.
+  /// Reads the next block, which is full unless it is the last one.
   ///
-  /// @return whether it has any bytes
-  /// @throws MillraceException TOO_LARGE instead of the last block of the file, when more follows
+  /// @return whether the block has any bytes
+  /// @throws MillraceException `TOO_LARGE`, instead of returning the file's last block, if more
+  ///   data follows it
   boolean next() {
     filled = 0;
     try {

@@ -25,7 +25,7 @@ public final class UploadExpiry {
   private static final Duration IDLE_TIMEOUT = Duration.ofDays(7);
   private static final Duration RETENTION = Duration.ofDays(1);
 
-  /// Nothing is removed because of a clock that is less than this ahead.
+  /// A grace period, so that a clock that is ahead by less than this removes nothing early.
   private static final Duration GRACE = Duration.ofDays(1);
 
   private final Records records;
@@ -40,18 +40,18 @@ public final class UploadExpiry {
     this.clock = clock;
   }
 
-  /// When an unfinished upload expires that has just got bytes.
+  /// Returns the expiry time for an unfinished upload that has just received data.
   static long ofOpen(Clock clock) {
     return clock.currentMillis() + IDLE_TIMEOUT.toMillis();
   }
 
-  /// When an upload is forgotten that has just finished.
+  /// Returns the expiry time for the record of an upload that has just finished.
   static long ofFinished(Clock clock) {
     return clock.currentMillis() + RETENTION.toMillis();
   }
 
-  /// Deletes expired records, and then all parts that have no record. A part is committed only
-  /// together with its record, and no id is used again, so no one needs those.
+  /// Deletes expired records, and then all parts that have no record. Such parts are garbage,
+  /// because a part is always committed together with its record and ids are never reused.
   public void step() {
     deleteExpired(OPEN, OpenUpload::upload);
     deleteExpired(FINISHED, upload -> upload);
@@ -79,7 +79,7 @@ public final class UploadExpiry {
 
   private void delete(List<RecordChange> expired) {
     if (!expired.isEmpty()) {
-      // If one of them has changed, the next step finds the others.
+      // If one record has changed, the whole batch fails, and the next step deletes the others.
       Failures.tolerating(ErrorCode.PRECONDITION_FAILED, () -> records.change(expired));
     }
   }

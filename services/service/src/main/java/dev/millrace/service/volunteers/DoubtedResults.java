@@ -33,12 +33,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Finds the current files that have unchecked pieces of a suspended volunteer. It runs where the
-/// catalog is led. Thread-safe.
+/// Finds current files that contain unverified output from a suspended volunteer. It runs on the
+/// leader. Thread-safe.
 ///
-/// For each such volunteer it goes round the [index of its jobs][UncheckedJobs], a page at a time,
-/// and asks the catalog for the files of each. So it finds copies and restored versions too. It
-/// stops while it has [#NAMED_JOBS] to name. A new leader begins again.
+/// For each suspended volunteer, it cycles through the [index of its jobs][UncheckedJobs], one page
+/// at a time, and asks the catalog for each job's files. This also finds copies and restored
+/// versions. It pauses while it has [#NAMED_JOBS] jobs to report. A new leader starts again from
+/// the beginning.
 public final class DoubtedResults {
 
   static final int NAMED_JOBS = 10;
@@ -82,7 +83,7 @@ public final class DoubtedResults {
     this.volunteers = new VolunteerRecords(catalog);
   }
 
-  /// Finishes the searches that are under way, and removes some records of jobs that are gone.
+  /// Finishes the running searches, and removes some of the records of jobs that no longer exist.
   public void step() {
     finishSearches();
     sweep();
@@ -95,7 +96,7 @@ public final class DoubtedResults {
     } while (pending && !Thread.currentThread().isInterrupted());
   }
 
-  /// The problems after one more page of each search.
+  /// Advances each search by one page, and returns the problems found so far.
   public synchronized List<Problem> problems() {
     advance();
     List<Problem> problems = new ArrayList<>();
@@ -118,7 +119,7 @@ public final class DoubtedResults {
     return problems;
   }
 
-  /// A report with these problems first.
+  /// Returns the report with these problems added at the start.
   ///
   /// @param current whether to finish the searches first, however long that takes
   public LedgerReport addTo(LedgerReport report, boolean current) {
@@ -130,10 +131,10 @@ public final class DoubtedResults {
         Stream.concat(problems().stream(), report.problems().stream()).toList());
   }
 
-  /// Adds an alert for each volunteer with such results, by the last [#problems]. A search that has
-  /// not ended does not end one.
+  /// Adds an alert for each volunteer with such results, based on the last call to [#problems]. An
+  /// alert isn't resolved while its search is unfinished.
   ///
-  /// @param before the alerts that hold so far
+  /// @param before the alerts that were active so far
   public synchronized Map<String, String> addTo(
       Map<String, String> others, Map<String, String> before) {
     Map<String, String> alerts = new HashMap<>(others);
@@ -212,7 +213,7 @@ public final class DoubtedResults {
     return "the suspended volunteer '" + search.name + "'";
   }
 
-  /// Adds one page of the jobs that did not record their volunteers to the index.
+  /// Indexes one page of the jobs that didn't record their volunteers.
   ///
   /// @return whether it was the last page
   private boolean indexOlderJobs(Row<History> row, Search search) {

@@ -6,22 +6,23 @@ import dev.millrace.records.Kind;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The records that say which jobs have unchecked pieces of which volunteers. They outlast a
-/// volunteer's token, and go when the record of their job has gone.
+/// The records of which jobs used unverified output from which volunteers. They outlive a
+/// volunteer's token, and are deleted after their job's record.
 final class UncheckedJobs {
-  /// The volunteers of a job's unchecked pieces, stored under the job's id.
+  /// The volunteers that computed a job's unverified pieces, stored under the job's id.
   ///
-  /// @param volunteers their ids
-  /// @param certain false for a job of release 0.2, which did not record its volunteers
+  /// @param volunteers the volunteers' ids
+  /// @param certain false for a job from release 0.2, which didn't record its volunteers
   record Sources(List<String> volunteers, boolean certain) {}
 
-  /// The index of [Sources], by the ids of volunteer and job, with a `/` between them.
+  /// An entry in the index of [Sources], keyed by `VOLUNTEER_ID/JOB_ID`.
   record Entry(boolean certain) {}
 
-  /// The history of a volunteer, stored under its id. That of a suspended volunteer stays when it
-  /// is revoked.
+  /// The history of a volunteer, stored under its id. A suspended volunteer's history is kept when
+  /// its token is revoked.
   ///
-  /// @param indexed whether all its jobs are in the index. Not at first for one of release 0.2
+  /// @param indexed whether all the volunteer's jobs are in the index. Initially false for a
+  ///   volunteer from release 0.2
   record History(String name, long createdMillis, boolean suspended, boolean indexed) {}
 
   static final Kind<Sources> SOURCES = new Kind<>("job-unchecked", Sources.class, Kind.Access.NONE);
@@ -43,7 +44,7 @@ final class UncheckedJobs {
     return changes;
   }
 
-  /// Deletes the entries of the index for a job, as far as they are not among those that stay.
+  /// Returns the changes that delete a job's index entries, except for the volunteers in `staying`.
   static List<RecordChange> unindex(JobId job, Sources before, List<String> staying) {
     return before.volunteers().stream()
         .filter(volunteer -> !staying.contains(volunteer))

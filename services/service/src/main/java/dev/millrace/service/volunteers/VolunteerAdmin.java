@@ -43,7 +43,7 @@ public final class VolunteerAdmin {
   private static final int MAX_VOLUNTEERS = 500;
   private static final int SECRET_BYTES = 20;
 
-  /// The gateway of an older presence has ended without a word.
+  /// A presence older than this means that its gateway stopped without updating it.
   private static final long STALE_MILLIS = VolunteerRecords.PRESENCE_MILLIS * 5 / 2;
 
   private final VolunteerRecords volunteers;
@@ -76,7 +76,7 @@ public final class VolunteerAdmin {
     return volunteers;
   }
 
-  /// Names the certificate of this gateway, once it listens.
+  /// Sets the certificate fingerprint to give to volunteers, once this gateway is listening.
   public void showCertificate(Supplier<Fingerprint> shown) {
     fingerprint = () -> Optional.of(shown.get().text().replace(":", ""));
   }

@@ -33,16 +33,17 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What balancers and gateways read and write about volunteers. Balancers may use the kinds that
-/// begin with `job`. A volunteer has a reputation for as long as its token is valid. Thread-safe.
+/// The volunteer records that balancers and gateways read and write. Balancers may use the kinds
+/// whose names start with `job`. A volunteer has a reputation for as long as its token is valid.
+/// Thread-safe.
 public final class VolunteerRecords implements VolunteerLedger {
   private static final Logger LOG = LoggerFactory.getLogger(VolunteerRecords.class);
 
   /// The token of a volunteer, stored under its name.
   record Token(String id, String hash, long createdMillis) {}
 
-  /// The permission to give a bucket's files to volunteers, stored under the bucket's name. It does
-  /// not hold for a later bucket of that name.
+  /// The permission to send a bucket's files to volunteers, stored under the bucket's name. It
+  /// doesn't apply to a later bucket with that name.
   record Allowed(long bucketId) {}
 
   /// The connection of a volunteer, stored under its id. Its gateway renews it every
@@ -75,7 +76,8 @@ public final class VolunteerRecords implements VolunteerLedger {
   private static final Kind<GatewayAddress> GATEWAYS =
       new Kind<>("volunteer-gateway", GatewayAddress.class, Kind.Access.NONE);
 
-  /// A name needs no quotes in a shell, and is not an option.
+  /// The pattern for volunteer names, which need no shell quoting and can't be mistaken for an
+  /// option.
   static final String NAME = "[a-z0-9][a-z0-9._-]{0,39}";
 
   private final Catalog catalog;
@@ -135,7 +137,8 @@ public final class VolunteerRecords implements VolunteerLedger {
     }
   }
 
-  /// Fails with NO_SUCH_BUCKET for a bucket that was allowed and is removed.
+  /// Returns whether a bucket allows volunteers. Fails with `NO_SUCH_BUCKET` if it did but has
+  /// since been removed.
   boolean allows(BucketName bucket) {
     return records
         .get(BUCKETS, bucket.value())
@@ -178,7 +181,8 @@ public final class VolunteerRecords implements VolunteerLedger {
     return now;
   }
 
-  /// An earlier try to publish the job may have had other pieces.
+  /// Records which volunteers computed a job's unverified pieces. This replaces the record from any
+  /// earlier attempt to publish the job, which may have used other pieces.
   @Override
   public void noteUnchecked(JobId job, Set<VolunteerId> volunteers) {
     List<String> ids = volunteers.stream().map(VolunteerId::toString).sorted().toList();
@@ -217,7 +221,7 @@ public final class VolunteerRecords implements VolunteerLedger {
         .collect(Collectors.toMap(Row::key, row -> row));
   }
 
-  /// Notes in its history that a volunteer is suspended.
+  /// Returns the change that marks a volunteer as suspended in its history.
   RecordChange suspension(Row<Token> token) {
     String id = token.value().id();
     boolean indexed =
@@ -236,7 +240,7 @@ public final class VolunteerRecords implements VolunteerLedger {
         .collect(Collectors.toMap(row -> VolunteerId.parse(row.key()), row -> row));
   }
 
-  /// Notes a new connection, in place of any other.
+  /// Records a new connection, replacing any earlier one.
   public void arrive(VolunteerId id, Presence presence) {
     records.change(PRESENCES.put(id.toString(), presence));
   }

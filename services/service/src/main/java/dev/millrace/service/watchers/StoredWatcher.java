@@ -37,13 +37,13 @@ record StoredWatcher(
   /// Two missed check-ins.
   private static final Duration OFFLINE_AFTER = Duration.ofMinutes(12);
 
-  /// What is uploaded, and where to.
+  /// Identifies a watcher by the folder that it uploads and the destination.
   record Source(String id, String host, String folder, BucketName bucket, String prefix) {}
 
   record Waiting(String file, long sinceMillis) {}
 
-  /// Whether the watcher itself has confirmed that its problems last. A problem that was reported
-  /// once, just before the PC was switched off, doesn't count.
+  /// Returns whether the watcher has confirmed, in a later check-in, that its problems persist. A
+  /// problem that was reported once, just before the PC was switched off, doesn't count.
   boolean stuck() {
     return problemsSinceMillis.filter(it -> seenMillis - it >= STUCK_AFTER.toMillis()).isPresent();
   }

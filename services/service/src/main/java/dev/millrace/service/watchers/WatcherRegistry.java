@@ -114,7 +114,7 @@ public record WatcherRegistry(
   private StoredWatcher updated(
       Caller caller, Source source, WatcherReport report, Optional<StoredWatcher> before) {
     long now = clock.currentMillis();
-    // Brief problems in the evening and in the next morning are not one long problem.
+    // A brief problem in the evening and another the next morning don't count as one long problem.
     long problemsSince =
         before
             .filter(it -> it.stuck() || !it.overdue(now))
