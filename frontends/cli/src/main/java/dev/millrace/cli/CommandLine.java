@@ -139,7 +139,8 @@ public final class CommandLine {
     return word.equals("--help") || word.equals("-h");
   }
 
-  // The options of all commands may also come before the command's name.
+  // Removes the command's name from the arguments and returns it. Global options may come before
+  // the name.
   private static String takeName(List<String> words) {
     for (int i = 0; i < words.size(); i++) {
       switch (words.get(i)) {
@@ -190,8 +191,8 @@ public final class CommandLine {
     return name.isEmpty() ? "" : Text.printable(name) + ": ";
   }
 
-  // A message that ends with a question gets a new sentence. The list of commands explains 'help'
-  // itself.
+  // Returns the pointer to the help page that ends a usage error, in parentheses if the message is
+  // a question. The `help` command is explained by the list of commands.
   private static String seeAlso(String message, String name) {
     boolean own = Commands.names().contains(name) && !name.equals("help");
     String page = "see 'millrace help" + (own ? " " + name : "") + "'";

@@ -8,19 +8,19 @@ import dev.millrace.cli.jobs.ProgramPages;
 import java.util.List;
 import java.util.Optional;
 
-/// Makes the help pages of commands.
+/// Builds the help pages of commands.
 final class CommandPages {
   private CommandPages() {}
 
-  /// The syntax of a command.
   static Syntax syntax(String name) {
     Syntax syntax = new Syntax(name, Commands.summary(name).text());
     Optional.ofNullable(Commands.create(name)).orElseThrow().define(syntax);
     return syntax;
   }
 
-  /// All commands and programs, for the manual page and the completion scripts. A shell reads those
-  /// when it starts, so they don't wait for a cluster to name the programs of other nodes.
+  /// Describes all commands and this machine's programs, for the man page and the completion
+  /// scripts. A shell loads those scripts at startup, so this method doesn't wait for a cluster to
+  /// list the programs of other nodes.
   static Manual manual(Session session) {
     List<CommandPage> commands =
         Commands.names().stream().map(name -> syntax(name).page()).toList();

@@ -43,7 +43,8 @@ final class CommandSuggestion {
 
   private CommandSuggestion() {}
 
-  /// `: did you mean 'X'?` with a command or program, or an empty text.
+  /// Returns `: did you mean 'X'?` with the closest command or program, or an empty string if none
+  /// is close.
   static String suggestion(String typed, NodeAccess access) {
     List<String> programs = access.programs().stream().map(InstructionInfo::name).toList();
     if (programs.contains(typed)) {

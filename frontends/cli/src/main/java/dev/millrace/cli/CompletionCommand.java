@@ -21,10 +21,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Prints a script that completes command lines. The script itself uses this command to ask for
-/// names.
+/// Prints a shell completion script. The script also calls this command to look up file names and
+/// job IDs.
 final class CompletionCommand implements Command {
-  /// The most names that are printed.
+  /// The maximum number of completions to print.
   private static final int MAX_NAMES = 200;
 
   private static final String NAMES = "names";
@@ -64,7 +64,7 @@ final class CompletionCommand implements Command {
     }
   }
 
-  /// The first id after all that begin with the typed text, if there is one.
+  /// Returns the smallest job ID that sorts after every ID with the typed prefix, if one exists.
   private static Optional<JobId> idAfter(String beginning) {
     if (!beginning.matches("[0-9a-f]{1,32}") || beginning.matches("f+")) {
       return Optional.empty();

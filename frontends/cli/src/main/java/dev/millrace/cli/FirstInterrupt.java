@@ -5,11 +5,12 @@ import dev.millrace.cli.command.Terminal;
 import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps one signal from ending the process. The next one has its usual effect. Thread-safe.
+/// Intercepts one occurrence of a signal so that it doesn't terminate the process. The next
+/// occurrence has its usual effect. Thread-safe.
 final class FirstInterrupt implements Terminal.Registration {
   private final String signal;
 
-  /// The handler to put back; null when it is in place.
+  /// The original signal handler, or null once it has been restored.
   @GuardedBy("this")
   private @Nullable Object usual;
 
@@ -17,15 +18,18 @@ final class FirstInterrupt implements Terminal.Registration {
     this.signal = signal;
   }
 
-  /// @param signal its name without `SIG`
-  /// @param action runs on another thread, after the usual handler is back
+  /// Runs an action instead of the usual handler the next time that a signal arrives.
+  ///
+  /// @param signal the signal's name without `SIG`
+  /// @param action runs on another thread, after the usual handler has been restored
   static Terminal.Registration divert(String signal, Runnable action) {
     FirstInterrupt first = new FirstInterrupt(signal);
     first.register(action);
     return first;
   }
 
-  // The JDK has no supported interface for signals. JLine comes with the progress bar.
+  // The JDK has no supported API for signals, so this uses JLine, which the progress bar already
+  // depends on.
   private synchronized void register(Runnable action) {
     usual =
         Signals.register(

@@ -117,7 +117,7 @@ final class SystemTerminal implements Terminal.Interrupts {
     }
   }
 
-  // Reading the link of the descriptor costs less than the first foreign call to isatty.
+  // Reading the descriptor's link in /proc is cheaper than the first native call to isatty.
   private static boolean isTerminal(int descriptor) {
     try {
       String target = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor)).toString();

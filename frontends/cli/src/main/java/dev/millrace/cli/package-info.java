@@ -1,6 +1,8 @@
-/// The command line. It finds the class of a command in the package of its subject, and runs it.
-/// Commands use [dev.millrace.client.Millrace]. Only `NodeAccess` knows where the node runs and how
-/// to reach it.
+/// The entry point of the command line. Start with `CommandLine`: it looks up the command in
+/// `Commands`, parses the arguments against the command's `Syntax`, runs the command with a
+/// `Session`, and turns the outcome into an exit status. The commands themselves are in
+/// subpackages, grouped by subject. They use [dev.millrace.client.Millrace], and only `NodeAccess`
+/// knows where the node runs and how to reach it.
 @NullMarked
 package dev.millrace.cli;
 

@@ -44,12 +44,12 @@ import dev.millrace.http.Route;
 import dev.millrace.sandbox.Sandbox;
 import java.util.List;
 
-/// The list of all pages. See decision 45.
+/// Registers all pages of the web console. See decision 45.
 public final class Console {
   private Console() {}
 
-  /// The routes for a gateway. All are open, because the console checks the session itself.
-  /// Templates and assets are loaded at their first use.
+  /// Returns the console's routes for a gateway. The gateway doesn't authenticate them, because the
+  /// console checks the session itself. Templates and assets are loaded on first use.
   public static List<Route> routes(
       Access access, Sandbox sandbox, GatewayEndpoints endpoints, Clock clock) {
     Routes routes = new Routes(access, clock);

@@ -1,5 +1,10 @@
-/// The web console: pages that are rendered on the server. It has no rights of its own, and acts as
-/// the person who is signed in. Each area has a package here, and a folder in `src/main/jte`.
+/// The web console, whose pages are rendered on the server. It has no permissions of its own, and
+/// acts as the signed-in user.
+///
+/// Start with [Console], which lists all pages. Each page class registers its handlers with
+/// `Routes`, which checks the session and passes the handler a `ConsoleRequest`. The handler calls
+/// the store's operations through that request, and renders a template from a view record. Each
+/// area of the console has a subpackage here and a template folder in `src/main/jte`.
 @NullMarked
 package dev.millrace.console;
 

@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// How a node's API is served.
+/// The configuration of a node's API server.
 ///
-/// @param bind address or host name of the interface
-/// @param port 0 for any free one
-/// @param localSocket a socket for processes of this user, if there is to be one
-/// @param token asked for by all routes but health; it may change while the API runs
-/// @param hosts names by which it may be called, besides `bind` and the names of loopback
-/// @param https absent for plain HTTP alone
+/// @param bind the address or host name to listen on
+/// @param port the port, or 0 for any free port
+/// @param localSocket the Unix socket for processes of the same user, if any
+/// @param token supplies the home's administrator token, which may change while the API is running
+/// @param hosts the host names that clients may use, in addition to `bind` and the loopback names
+/// @param https the server's certificates, or empty to serve only plain HTTP
 public record ApiConfig(
     String bind,
     int port,

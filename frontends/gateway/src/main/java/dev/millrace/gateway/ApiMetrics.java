@@ -13,7 +13,8 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// Figures for Prometheus: the JVM, the requests, and the nodes as they are counted at each scrape.
+/// Provides Prometheus metrics for the JVM, the requests and the nodes. Node metrics are collected
+/// at each scrape.
 final class ApiMetrics implements AutoCloseable {
   private static final Set<String> METHODS = Set.of("GET", "HEAD", "PUT", "POST", "DELETE");
 
@@ -32,7 +33,8 @@ final class ApiMetrics implements AutoCloseable {
     gc.bindTo(registry);
   }
 
-  /// Counts one request. Methods that no route has count as one: a stranger must not make series.
+  /// Records one request. Uncommon methods share the label `other`, so that an unauthenticated
+  /// client can't create unlimited time series.
   void answered(String method, int status, long sentBytes, long nanos) {
     Tags tags =
         Tags.of(

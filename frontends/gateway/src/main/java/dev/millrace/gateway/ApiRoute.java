@@ -5,14 +5,14 @@ import dev.millrace.client.operation.Operation;
 import dev.millrace.http.Route;
 import java.util.Optional;
 
-/// A route of the API, who may call it, and its declaration.
+/// An API route, together with its required permission and its declaration.
 public sealed interface ApiRoute {
   /// Returns the route, which authenticates its caller and checks the permission.
   Route route();
 
   Permission permission();
 
-  /// Returns the operation, if the route is that of one.
+  /// Returns the operation that this route serves, or empty for a custom route.
   default Optional<Operation<?, ?>> operation() {
     return this instanceof OfOperation it ? Optional.of(it.declared()) : Optional.empty();
   }

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// The running server of a node's API.
+/// A node's running HTTP API server.
 public final class ApiServer implements AutoCloseable {
   private final HttpServer server;
   private final ApiMetrics metrics;
@@ -36,11 +36,13 @@ public final class ApiServer implements AutoCloseable {
     this.routes = routes;
   }
 
-  /// Binds and begins to answer.
+  /// Binds the port and starts serving requests.
   ///
-  /// @param pages further routes. Those that are open must find their callers themselves
-  /// @param notReady why the node cannot serve just now; absent when it can
-  /// @throws dev.millrace.base.MillraceException UNAVAILABLE when the address cannot be bound
+  /// @param pages additional routes, such as the console's. Routes that are marked as open must
+  ///   authenticate their callers themselves
+  /// @param notReady supplies the reason why the node currently can't serve requests, or empty if
+  ///   it can
+  /// @throws dev.millrace.base.MillraceException UNAVAILABLE if the address cannot be bound
   public static ApiServer start(
       ApiConfig config, Access access, List<Route> pages, Supplier<Optional<String>> notReady) {
     ApiMetrics metrics = new ApiMetrics(access.as(Caller.HOME));
@@ -97,7 +99,7 @@ public final class ApiServer implements AutoCloseable {
     return server.port();
   }
 
-  /// Counts an answer of the node's S3 endpoint in the metrics.
+  /// Records a response from the node's S3 endpoint in the metrics.
   public void answeredS3(String operation, int status) {
     metrics.answeredS3(operation, status);
   }
@@ -107,7 +109,7 @@ public final class ApiServer implements AutoCloseable {
     return routes;
   }
 
-  /// Stops within two seconds; calls that are under way then fail.
+  /// Stops the server within two seconds. Calls that are still in progress then fail.
   @Override
   public void close() {
     server.close();

@@ -8,8 +8,8 @@ import dev.millrace.http.HttpHandler;
 import dev.millrace.http.Response;
 import dev.millrace.http.tls.Fingerprint;
 
-/// Answers [ApiNames#AUTHORITY_PROOF]. With the answer, a command that has the API's token can
-/// check this gateway's authority before it sends the token.
+/// Serves [ApiNames#AUTHORITY_PROOF]. The response lets a command that has the API token verify
+/// this gateway's certificate authority before it sends the token.
 record AuthorityProof(ApiConfig config, HttpHandler next) implements HttpHandler {
   @Override
   public void handle(Exchange exchange) {

@@ -10,16 +10,18 @@ import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.Standing;
 import java.util.List;
 
-/// What a store can do at one moment. Each level includes those before it.
+/// How much of a store's functionality is currently available. Each level includes the ones before
+/// it.
 public enum Availability {
-  /// The gateway does not reach the catalog.
+  /// The gateway can't reach the catalog.
   NONE,
-  /// The catalog answers, but files are out of reach with their disks or nodes.
+  /// The catalog responds, but files are unreachable because their disks or nodes are missing.
   CATALOG,
-  /// Files can be read, but no disk takes writes.
+  /// Files can be read, but no disk accepts writes.
   READ,
   WRITE,
-  /// All nodes and copies are there, and the masters keep their majority without one of them.
+  /// All storage nodes and copies are present, and the masters would keep their quorum if one of
+  /// them failed.
   REDUNDANT;
 
   private static final int MASTERS_TO_SPARE_ONE = 3;
@@ -56,7 +58,8 @@ public enum Availability {
     return node.member().liveness() == Liveness.OPEN;
   }
 
-  /// A file that is lost for good must not keep all others out of service.
+  /// Determines the level from the disks. Lost files count only while a disk or node is missing, so
+  /// that one permanently lost file doesn't take all others out of service.
   private static Availability of(List<DiskInfo> disks, boolean partMissing, Redundancy ledger) {
     if (disks.stream().allMatch(DiskInfo::absent) || (partMissing && ledger.lost() > 0)) {
       return CATALOG;

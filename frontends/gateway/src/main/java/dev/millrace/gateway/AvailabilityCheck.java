@@ -9,12 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the [Availability] for health probes. Anyone can send those, so they share one look at the
-/// store per second. Thread-safe.
+/// Determines the [Availability] for health probes. Probes are unauthenticated, so they share at
+/// most one check of the store per second. Thread-safe.
 public final class AvailabilityCheck {
   private static final Duration CACHE_LIFETIME = Duration.ofSeconds(1);
 
-  /// A call without a leading master fails much later than a prober gives up.
+  /// Limits the wait, because a call without a leader takes much longer to fail than a probe's
+  /// client will wait.
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(3);
 
   private final Millrace millrace;
@@ -26,13 +27,13 @@ public final class AvailabilityCheck {
   @GuardedBy("this")
   private long startNanos;
 
-  /// @param millrace with the rights of an administrator
+  /// @param millrace the store, with administrator permissions
   public AvailabilityCheck(Millrace millrace, Clock clock) {
     this.millrace = millrace;
     this.clock = clock;
   }
 
-  /// The level, which is `NONE` when the store fails to answer in time.
+  /// Returns the current level, or `NONE` if the store doesn't respond in time.
   public Availability current() {
     return shared()
         .exceptionally(_ -> Availability.NONE)

@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Finds out who makes a request: the home's token, or an account by its bearer token or its
-/// cookie.
+/// Authenticates requests. The caller is either the holder of the home's token, or an account
+/// identified by a bearer token or a session cookie.
 final class Callers {
   private static final String BEARER = "bearer ";
 
@@ -22,7 +22,7 @@ final class Callers {
     this.access = access;
   }
 
-  /// The caller.
+  /// Returns the authenticated caller of a request.
   ///
   /// @throws MillraceException UNAUTHENTICATED
   Caller of(Exchange exchange) {

@@ -33,8 +33,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// The ledger, the repairs, the nodes and the jobs, for Prometheus. A figure that is not known is
-/// left out. Not thread-safe.
+/// Provides Prometheus metrics for the ledger, repairs, nodes and jobs. Metrics whose values are
+/// unknown are omitted. Not thread-safe.
 final class ClusterMetrics {
   /// Together, these stay below Prometheus' default scrape timeout of 10 seconds.
   private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(3);
@@ -174,8 +174,8 @@ final class ClusterMetrics {
                     .stream()));
   }
 
-  /// Shows the figures of the backups. The age is infinite when there is no good one, so that a
-  /// rule on the age also catches that.
+  /// Publishes the backup metrics. The age is infinite if there is no successful backup, so that an
+  /// alerting rule on the age catches that case too.
   private void showBackups(BackupStatus status) {
     show(
         "millrace.backup.age.seconds",

@@ -7,15 +7,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/// A route that is not an operation: its handler reads the request and writes the answer itself.
+/// A route whose handler reads the request and writes the response itself, instead of being
+/// generated from an operation.
 ///
-/// @param <G> the class that has the handler. An instance holds the backend of one caller
+/// @param <G> the class that contains the handler. Each instance holds the backend for one caller
 record CustomRoute<G>(RouteSchema schema, Handler<G> handler) {
   @FunctionalInterface
   interface Handler<G> {
-    /// Answers one request.
+    /// Handles one request.
     ///
-    /// @param path the decoded values of the names in the template
+    /// @param path the decoded values of the path template's variables
     void handle(G group, Exchange exchange, Map<String, String> path);
   }
 
@@ -28,10 +29,10 @@ record CustomRoute<G>(RouteSchema schema, Handler<G> handler) {
     return routes.stream().map(route -> route.served(false, _ -> group)).toList();
   }
 
-  /// Returns the route for a router.
+  /// Converts this declaration to a route that a router can serve.
   ///
-  /// @param open whether it needs no authentication
-  /// @param group gives the backend for the caller of a request, or refuses the caller
+  /// @param open whether the route needs no authentication
+  /// @param group returns the backend for a request's caller, or throws if the caller isn't allowed
   Route served(boolean open, Function<Exchange, G> group) {
     return new Route(
         schema.method(),

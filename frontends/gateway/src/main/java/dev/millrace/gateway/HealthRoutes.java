@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/// The routes for supervisors and monitoring. The probes are open, and tell no more than yes or no.
+/// The routes for supervisors and monitoring. The probes need no authentication, and reveal only
+/// whether the node is live or ready.
 final class HealthRoutes {
   private static final String PROMETHEUS_TEXT = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -70,7 +71,7 @@ final class HealthRoutes {
     exchange.respond(Response.of(200, PROMETHEUS_TEXT, metrics.scrape().getBytes(UTF_8)));
   }
 
-  /// The connection that asks is not counted.
+  /// Reports the number of open connections, excluding the caller's.
   private void sessions(Exchange exchange, Map<String, String> path) {
     Json.respond(exchange, new JsonObject().with("sessions", connections.getAsInt() - 1L));
   }

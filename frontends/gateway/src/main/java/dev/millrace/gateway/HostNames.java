@@ -18,15 +18,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The names and addresses by which a gateway may be called: those of loopback, the configured
-/// ones, and, when it listens beyond loopback, those of this machine. Never asks the DNS.
-/// Thread-safe.
+/// The host names and addresses that clients may use to reach a gateway: the loopback names, the
+/// configured names and, if the gateway listens beyond loopback, this machine's names and
+/// addresses. Never queries DNS. Thread-safe.
 public final class HostNames {
   private final Set<String> names = new LinkedHashSet<>();
   private final Set<InetAddress> addresses = ConcurrentHashMap.newKeySet();
   private final boolean wide;
 
-  /// @param hosts by which other nodes and commands call it
+  /// @param hosts the host names that other nodes and commands use for this gateway
   public HostNames(String bind, List<String> hosts, Site site) {
     this.wide = !Hosts.isLoopback(bind);
     List<String> all = new ArrayList<>(List.of("localhost", "127.0.0.1", "::1", bind));
@@ -42,7 +42,7 @@ public final class HostNames {
     }
   }
 
-  /// @param host of a `Host` header, in lower case
+  /// @param host the host from a `Host` header, in lowercase
   boolean contains(String host) {
     if (names.contains(host)) {
       return true;
@@ -54,14 +54,14 @@ public final class HostNames {
     if (address.get().isLoopbackAddress() || addresses.contains(address.get())) {
       return true;
     }
-    // The machine may get an address while the node runs.
+    // The machine may have gained an address since the node started.
     if (wide) {
       addresses.addAll(machineAddresses());
     }
     return addresses.contains(address.get());
   }
 
-  /// All that are known at this moment, for a certificate.
+  /// Returns all currently known names and addresses, for use in a certificate.
   public List<String> all() {
     Set<String> all = new LinkedHashSet<>(names);
     if (wide) {
@@ -70,7 +70,7 @@ public final class HostNames {
     return List.copyOf(all);
   }
 
-  /// An address of this machine that others are likely to reach: the first one, IPv4 if possible.
+  /// Returns the address that other machines are most likely to reach, preferring IPv4.
   static String mainAddress() {
     return networkAddresses().stream().findFirst().orElse("127.0.0.1");
   }
@@ -100,7 +100,7 @@ public final class HostNames {
     try {
       return !link.isUp();
     } catch (SocketException _) {
-      return true; // It has just been removed.
+      return true; // The interface has just been removed.
     }
   }
 

@@ -126,8 +126,8 @@ final class JobRoutes {
   private final LargeRequests large;
   private final BiFunction<Exchange, String, Jobs> idempotent;
 
-  /// @param requests reads the request for a job
-  /// @param idempotent returns the caller's jobs for an idempotency key
+  /// @param requests parses the JSON of a job request
+  /// @param idempotent returns the caller's job interface for an idempotency key
   JobRoutes(
       Jobs jobs,
       Function<JsonObject, JobRequest> requests,
@@ -139,8 +139,8 @@ final class JobRoutes {
     this.jobs = jobs;
   }
 
-  /// Returns the routes at the primary balancer. A gateway chooses the id of a new job, so that it
-  /// can repeat the request.
+  /// Returns the routes that the primary balancer serves to gateways. The gateway chooses a new
+  /// job's ID, so that it can safely retry the request.
   static List<Route> ofPrimary(PrimaryJobs primary) {
     JobRoutes usual =
         new JobRoutes(primary, JobJson::request, new LargeRequests(), (_, _) -> primary);
@@ -188,7 +188,8 @@ final class JobRoutes {
     Json.respond(exchange, JobJson.of(job));
   }
 
-  /// The key is combined with the body, so that reusing it never returns the job of a different
+  /// Returns the job interface that applies the request's idempotency key, if it has one. The key
+  /// is hashed together with the body, so that reusing a key never returns the job of a different
   /// request.
   private Jobs jobsFor(Exchange exchange, JsonObject body) {
     return exchange
@@ -219,7 +220,8 @@ final class JobRoutes {
     Json.respond(exchange, JobJson.of(jobs.count(exchange.query().optional("owner"))));
   }
 
-  /// With `wait`, it answers when the revision is larger than `revision`, or the time is over.
+  /// Responds with a job's progress. With `wait`, this is a long poll that responds once the job's
+  /// revision exceeds `revision` or the time runs out.
   private void progress(Exchange exchange, Map<String, String> path) {
     JobId id = job(path);
     Optional<Long> waitMillis = exchange.query().number("wait", 0, ApiNames.POLL_MILLIS);
@@ -231,8 +233,8 @@ final class JobRoutes {
     Json.respond(exchange, JobJson.of(progress));
   }
 
-  /// Tells a follower of a job's end at once, and collects other changes for a moment. A request
-  /// for each short task would cost as much as the task.
+  /// Waits for progress. The end of a job is reported immediately, but other changes are batched
+  /// briefly, because one request per short task would cost as much as the task itself.
   private JobProgress await(JobId id, long revision, long waitMillis) {
     long collectMillis = revision > 0 ? Math.min(waitMillis, COLLECT_MILLIS) : 0;
     JobProgress progress = jobs.await(id, Long.MAX_VALUE, Duration.ofMillis(collectMillis));
@@ -241,8 +243,8 @@ final class JobRoutes {
         : jobs.await(id, revision, Duration.ofMillis(waitMillis - collectMillis));
   }
 
-  /// Sends the answer while the job still makes it. A failure after the first bytes breaks the
-  /// connection. A caller that asks again from there gets the failure.
+  /// Streams a job's result while the job is still producing it. A failure after the first bytes
+  /// aborts the connection, and the caller receives the error when it resumes from that offset.
   private void output(Exchange exchange, Map<String, String> path) {
     JobId id = job(path);
     long offset = exchange.query().number("offset", 0, Long.MAX_VALUE).orElse(0L);

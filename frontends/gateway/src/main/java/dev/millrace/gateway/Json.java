@@ -25,12 +25,12 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Reads the JSON of requests, and sends JSON as answers.
+/// Reads JSON request bodies and writes JSON responses.
 final class Json {
-  /// The limit for the body of a request that names a few things.
+  /// The size limit for the body of an ordinary, small request.
   static final int REQUEST_BYTES = (int) (64 * ByteUnits.KIB);
 
-  /// What a request may take of the heap for each byte that it may have.
+  /// How many bytes of heap a parsed request may use for each byte of its size limit.
   private static final int HEAP_FACTOR = 4;
 
   private Json() {}
@@ -39,12 +39,12 @@ final class Json {
     exchange.respond(Response.of(200, ApiNames.JSON, json.bytes()));
   }
 
-  /// Answers with a page of a list, when the request has `limit` or the cursor. Otherwise it
-  /// answers with the whole list, which is sent while it is read.
+  /// Responds with one page of a list if the request has a `limit` or cursor parameter. Otherwise
+  /// streams the whole list as it is read.
   ///
-  /// @param name of the list in the answer
-  /// @param cursor the parameter that says where a page begins
-  /// @param page reads a page with this limit
+  /// @param name the name of the list's field in the response
+  /// @param cursor the name of the query parameter that says where a page begins
+  /// @param page reads a page with the given limit
   static <E> void respondList(
       Exchange exchange,
       String name,

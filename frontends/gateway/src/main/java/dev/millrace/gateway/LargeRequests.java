@@ -10,15 +10,15 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// Keeps large requests from filling the heap together. Their bodies share a budget while they are
-/// received, and they are parsed and carried out one at a time. Small requests don't wait.
-/// Thread-safe.
+/// Keeps concurrent large requests from exhausting the heap. Their bodies share a memory budget
+/// while they are received, and they are parsed and executed one at a time. Small requests don't
+/// wait. Thread-safe.
 final class LargeRequests {
-  /// A body of up to this size is not large.
+  /// The largest body that counts as small.
   static final int SMALL_BYTES = (int) (64 * ByteUnits.KIB);
 
-  /// The largest body. A job over a folder names each of its files, and this has room for 100,000
-  /// of them.
+  /// The maximum body size. A job over a folder lists each of its files, and this allows for
+  /// 100,000 files.
   static final int MAX_BYTES = (int) (32 * ByteUnits.MIB);
 
   /// The most heap that one parsed body may take. A job of 100,000 inputs takes 60 MiB.
@@ -33,9 +33,9 @@ final class LargeRequests {
   private final Semaphore budget = new Semaphore(BUDGET_KIB, true);
   private final Semaphore turn = new Semaphore(1, true);
 
-  /// Reads a request's body and carries the request out.
+  /// Reads a request's body and passes it to `action`.
   ///
-  /// @throws MillraceException BUSY when others take all the room for too long, TOO_LARGE
+  /// @throws MillraceException BUSY if other requests hold the budget for too long, TOO_LARGE
   <T> T run(Exchange exchange, Function<JsonObject, T> action) {
     long announced = exchange.bodyBytes().orElse(MAX_BYTES);
     if (announced <= SMALL_BYTES) {

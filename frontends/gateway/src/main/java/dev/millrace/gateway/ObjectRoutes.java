@@ -31,8 +31,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/// The routes for the bytes and the properties of objects. The key travels as a query parameter,
-/// where nothing on the way normalises it.
+/// The routes for objects' contents and properties. The key is passed as a query parameter, so that
+/// no proxy or client normalizes it as it would a path.
 final class ObjectRoutes {
   private static final int LENGTH_REQUIRED = 411;
   private static final Pattern POSITIVE = Pattern.compile("[1-9][0-9]{0,17}");
@@ -174,7 +174,7 @@ final class ObjectRoutes {
     }
     Files.PutRequest request = PutHeaders.read(exchange, ref);
     if (wantsPlan(exchange)) {
-      exchange.body(Json.REQUEST_BYTES); // so that the connection can be kept
+      exchange.body(Json.REQUEST_BYTES); // Drain the body to keep the connection.
       Json.respond(exchange, PlanJson.of(plans.get().write(request)));
       return;
     }
@@ -212,7 +212,8 @@ final class ObjectRoutes {
     }
   }
 
-  /// Returns nothing unless the caller prefers a plan, and this node makes plans.
+  /// Opens an object for a caller that prefers a read plan. Returns empty if the caller has no such
+  /// preference or this node doesn't support plans.
   private Optional<Plans.Opened> planOrBytes(Exchange exchange, ObjectRef ref, ByteRange range) {
     Optional<String> leastBytes = exchange.header(ApiNames.PLAN_FROM_BYTES);
     if (leastBytes.isEmpty()) {

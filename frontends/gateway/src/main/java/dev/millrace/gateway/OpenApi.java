@@ -115,7 +115,8 @@ final class OpenApi {
     return item;
   }
 
-  /// Adds the content of a request or an answer. Bodies of one media type are alternatives.
+  /// Adds the content of a request or response. Bodies with the same media type become
+  /// alternatives.
   private void addBodies(ObjectNode owner, List<Body> bodies) {
     for (String mediaType : bodies.stream().map(Body::mediaType).distinct().toList()) {
       List<ObjectNode> choices =

@@ -18,23 +18,23 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The part of the API that gateways pass on to other members. Every node answers for its own disks
-/// and sandbox. The primary balancer answers for the jobs, and the leading master for the rest.
-/// Elsewhere these are NOT_LEADER. The port that serves this has authenticated the caller.
-/// Thread-safe.
+/// Serves the API calls that gateways forward to other cluster members. Every node handles calls
+/// about its own disks and sandbox, the primary balancer handles jobs, and the leader handles the
+/// rest. A call sent to the wrong node fails with NOT_LEADER. The port that serves this API has
+/// already authenticated the caller. Thread-safe.
 public final class PeerApi implements HttpHandler {
   private final Admin own;
   private final HttpHandler ownRoutes;
   private volatile @Nullable HttpHandler leading;
   private volatile Supplier<Optional<HttpHandler>> balancing = Optional::empty;
 
-  /// @param own administers this node alone
+  /// @param own administers only this node
   public PeerApi(Admin own) {
     this.own = own;
     this.ownRoutes = router(CustomRoute.boundTo(new AdminRoutes(own), AdminRoutes.ROUTES));
   }
 
-  /// Answers as the leading master, until [#follow].
+  /// Starts serving the leader's routes, until [#follow] is called.
   public void lead(ClusterAdmin cluster) {
     List<Route> routes =
         new ArrayList<>(CustomRoute.boundTo(new ClusterRoutes(cluster), ClusterRoutes.ROUTES));
@@ -42,20 +42,20 @@ public final class PeerApi implements HttpHandler {
     leading = router(routes);
   }
 
-  /// Stops answering as the leading master.
+  /// Stops serving the leader's routes.
   public void follow() {
     leading = null;
   }
 
-  /// Answers as the primary balancer, until [#resign].
+  /// Starts serving the primary balancer's routes, until [#resign] is called.
   ///
-  /// @param valid whether its lease is valid at the time of a request
+  /// @param valid checked for each request, to tell whether the balancer's lease is still valid
   public void balance(PrimaryJobs jobs, BooleanSupplier valid) {
     HttpHandler routes = router(JobRoutes.ofPrimary(jobs));
     balancing = () -> valid.getAsBoolean() ? Optional.of(routes) : Optional.empty();
   }
 
-  /// Stops answering as the primary balancer.
+  /// Stops serving the primary balancer's routes.
   public void resign() {
     balancing = Optional::empty;
   }
@@ -84,7 +84,7 @@ public final class PeerApi implements HttpHandler {
       if (exchange.committed()) {
         throw e;
       }
-      // The port would write the failure in the form of its own calls.
+      // Respond with JSON here, because the data port would use the error format of its own calls.
       exchange.respond(Json.error(e));
     }
   }

@@ -10,7 +10,8 @@ import dev.millrace.gateway.schema.FileSchemas;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// The steps of a write plan. [ObjectRoutes] makes the plans.
+/// The routes through which a client carries out a write plan, uploading chunks directly to storage
+/// nodes. [ObjectRoutes] creates the plans.
 final class PlanRoutes {
   static final List<CustomRoute<PlanRoutes>> ROUTES =
       List.of(

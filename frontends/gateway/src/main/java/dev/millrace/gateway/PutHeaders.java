@@ -92,7 +92,8 @@ final class PutHeaders {
     return metadata;
   }
 
-  /// Refuses conditions under which a request would change something, where none is looked at.
+  /// Rejects conditional headers that a route doesn't evaluate, so that a modifying request never
+  /// silently ignores a condition.
   static void refuseConditions(Exchange exchange, String... names) {
     for (String name : names) {
       exchange
@@ -138,8 +139,8 @@ final class PutHeaders {
     return etag;
   }
 
-  /// Returns the length that the body must have. The header field takes precedence over
-  /// `Content-Length`, and also works for a body in chunks.
+  /// Returns the length that the body must have. Millrace's expected-length header takes precedence
+  /// over `Content-Length`, and also works with chunked encoding.
   private static Optional<Long> expectedBytes(Exchange exchange) {
     Optional<String> expected = exchange.header(ApiNames.EXPECTED_BYTES);
     if (expected.isEmpty()) {

@@ -7,13 +7,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Declares what a [CustomRoute] takes and what it answers. The router refuses a query parameter
-/// that is not declared here.
+/// Declares the parameters, request bodies and responses of a [CustomRoute]. The router rejects
+/// query parameters that aren't declared here.
 ///
-/// @param name the `operationId` in OpenAPI; unique, in lower case with hyphens
-/// @param parameters those of the query and the header. The template names those of the path
-/// @param requests the forms that the body of a request may have
-/// @param answers all answers but failures
+/// @param name the route's unique `operationId` in OpenAPI, in lowercase with hyphens
+/// @param parameters the query and header parameters. Path parameters come from the template
+/// @param requests the forms that the request body may have
+/// @param answers all responses except failures
 record RouteSchema(
     String name,
     String method,
@@ -48,10 +48,10 @@ record RouteSchema(
     }
   }
 
-  /// The answer with one status.
+  /// A response with a particular status code.
   ///
-  /// @param bodies the forms that its body may have; empty when it has none
-  /// @param headers the names of the header fields that it may have for the caller
+  /// @param bodies the forms that the body may have, or empty if there is no body
+  /// @param headers the names of the response headers that the caller may use
   record Answer(int status, String meaning, List<Body> bodies, List<String> headers) {
     static Answer of(int status, String meaning, Body... bodies) {
       return new Answer(status, meaning, List.of(bodies), List.of());
@@ -108,7 +108,7 @@ record RouteSchema(
         name, method, template, summary, parameters, plus(requests, body), answers);
   }
 
-  /// Adds the answer 200 with a JSON body.
+  /// Adds a 200 response with a JSON body.
   RouteSchema answers(Class<? extends Record> json) {
     return answers(Answer.of(200, "Done", Body.json(json)));
   }
@@ -118,7 +118,7 @@ record RouteSchema(
         name, method, template, summary, parameters, requests, plus(answers, answer));
   }
 
-  /// Adds the answer 204.
+  /// Adds a 204 (No Content) response.
   RouteSchema answersNothing() {
     return answers(Answer.of(204, "Done"));
   }

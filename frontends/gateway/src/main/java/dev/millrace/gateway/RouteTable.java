@@ -23,8 +23,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the routes of the API. Each of them finds its caller, checks its permission, and then
-/// works with the rights of this caller.
+/// Collects the API's routes. Each route authenticates its caller, checks the required permission,
+/// and then runs with that caller's permissions.
 final class RouteTable {
   private final Callers callers;
   private final Access access;
@@ -44,7 +44,7 @@ final class RouteTable {
 
   /// Adds routes that are not operations.
   ///
-  /// @param group makes the object that handles one request, from the Millrace of its caller
+  /// @param group creates the object that handles one request, given the caller's view of the store
   <G> void add(Permission permission, List<CustomRoute<G>> declared, Function<Millrace, G> group) {
     for (CustomRoute<G> custom : declared) {
       String template = custom.schema().template();
@@ -90,7 +90,7 @@ final class RouteTable {
             new Route(operation.method(), template, open, parameters, action), operation));
   }
 
-  /// Adds the route that describes all routes. It is the last one.
+  /// Adds the route that serves the OpenAPI description of all routes. It is added last.
   void addDescription() {
     CustomRoute<RouteTable> route =
         RouteSchema.of("describe-api", "GET /openapi.json", "Describes the API in OpenAPI 3.1")

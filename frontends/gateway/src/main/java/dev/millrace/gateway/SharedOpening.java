@@ -14,17 +14,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/// Opens files that callers name. Opening may block for long: a pipe waits for its other end, a
-/// network file system for its server. So each file is opened on a thread of its own, and given up
-/// after a while; its bytes then go over the connection. Thread-safe.
+/// Opens the local files that callers pass by path, with a timeout. Opening can block for a long
+/// time: a pipe waits for its other end, and a network file system for its server. Each file is
+/// therefore opened on its own thread, and after a timeout its bytes are sent over the connection
+/// instead. Thread-safe.
 final class SharedOpening {
-  /// How many files are opened at once, including those that were given up and still block.
+  /// The maximum number of concurrent opens, including abandoned ones that are still blocked.
   static final int MAX_OPENING = 16;
 
   private final Semaphore permits = new Semaphore(MAX_OPENING);
   private final Duration timeout;
 
-  /// @param timeout how long opening one may take
+  /// @param timeout how long opening a file may take
   SharedOpening(Duration timeout) {
     this.timeout = timeout;
   }
@@ -33,7 +34,7 @@ final class SharedOpening {
     return open(file, shared -> shared.open(option));
   }
 
-  /// @throws MillraceException INVALID_ARGUMENT when it cannot be opened in time
+  /// @throws MillraceException INVALID_ARGUMENT if the file cannot be opened in time
   FileChannel open(SharedFile file, Function<SharedFile, FileChannel> how) {
     CompletableFuture<FileChannel> opened = new CompletableFuture<>();
     try {
@@ -44,7 +45,7 @@ final class SharedOpening {
       return opened.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       if (!opened.cancel(false) && opened.state() == CompletableFuture.State.SUCCESS) {
-        return opened.resultNow(); // just now
+        return opened.resultNow(); // It opened just as the timeout expired.
       }
       throw file.notOpened("it could not be opened in " + timeout.toMillis() + " ms");
     } catch (ExecutionException e) {
@@ -64,7 +65,7 @@ final class SharedOpening {
     try {
       FileChannel channel = how.apply(file);
       if (!opened.complete(channel)) {
-        channel.close(); // no one waits any more
+        channel.close(); // The caller has stopped waiting.
       }
     } catch (RuntimeException | IOException e) {
       opened.completeExceptionally(e);

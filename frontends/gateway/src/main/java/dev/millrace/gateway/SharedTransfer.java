@@ -28,9 +28,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/// Moves bytes between the store and a file of the caller's, who runs on this machine as this user
-/// and so could open the file itself: they need not go through a connection. The answer tells how
-/// far it is; a caller that goes away ends it. See decision 7.
+/// Transfers bytes directly between the store and a local file, without sending them over the
+/// connection. This is only offered to callers that run on this machine as the same user, and so
+/// could open the file themselves. The response streams the progress, and the transfer stops if the
+/// caller disconnects. See decision 7.
 final class SharedTransfer {
   private static final long TELL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -44,16 +45,16 @@ final class SharedTransfer {
     this.file = file;
   }
 
-  /// Returns the transfer of the file that an upload names, if it names one. Fails with
-  /// ACCESS_DENIED unless the request came over the socket.
+  /// Returns the transfer for an upload that passes a file by path, or empty for an ordinary
+  /// upload. Passing a file fails with ACCESS_DENIED unless the request came over the Unix socket.
   static Optional<SharedTransfer> ofUpload(Exchange exchange) {
     return field(exchange).map(field -> new SharedTransfer(exchange, SharedFile.parse(field)));
   }
 
-  /// Returns the transfer into the file of a download, if the caller names one. The caller is first
-  /// told what it will get.
+  /// Returns the transfer for a download into a file that the caller passes by path, or empty for
+  /// an ordinary download. The caller first receives the object's headers, and then sends the path.
   ///
-  /// @param headers of the answer
+  /// @param headers the response headers
   static Optional<SharedTransfer> ofDownload(Exchange exchange, Map<String, String> headers) {
     Optional<String> later = field(exchange);
     if (later.isEmpty()) {
@@ -109,9 +110,10 @@ final class SharedTransfer {
     }
   }
 
-  /// Stores the file's bytes once the caller, told that all were read, ends its request. Fails with
-  /// INVALID_ARGUMENT for a request that has a length, and so has ended already: it would be taken
-  /// for the caller's word, and that length for the file's.
+  /// Stores the file's contents. The caller is told when the whole file has been read, and confirms
+  /// the upload by ending its request body. A request with a `Content-Length` fails with
+  /// INVALID_ARGUMENT: its body has already ended, which would be mistaken for the confirmation,
+  /// and its length for the file's.
   void put(Files files, Files.PutRequest request) {
     if (exchange.bodyBytes().isPresent()) {
       throw MillraceException.invalid(
@@ -124,10 +126,10 @@ final class SharedTransfer {
             new TransferLine.Done(files.put(request, new Source(channel, request, progress))));
   }
 
-  /// Writes an object to the beginning of the file; one that had holes gets holes, where the file
-  /// is new.
+  /// Writes an object to the file, starting at the beginning. An object that was sparse is written
+  /// with holes if the file is new.
   ///
-  /// @return false when the file can't be opened here: nothing was answered then
+  /// @return false if this process can't open the file, in which case no response has been sent
   boolean get(OpenObject object) {
     FileChannel opened;
     try {
@@ -157,13 +159,13 @@ final class SharedTransfer {
     return true;
   }
 
-  // What was there before would be seen through the holes.
+  // Only an empty file can get holes, because existing data would show through them.
   private boolean newFile(FileChannel channel) throws IOException {
     return channel.size() == 0
         && java.nio.file.Files.isRegularFile(file.path(), LinkOption.NOFOLLOW_LINKS);
   }
 
-  /// Writes lines, each at once.
+  /// Writes progress lines, flushing each one immediately.
   private static final class ProgressWriter {
     private final OutputStream out;
     private long toldNanos = Clock.system().nanoTime();

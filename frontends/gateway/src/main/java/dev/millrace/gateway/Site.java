@@ -8,12 +8,11 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 
-/// How people reach a gateway.
+/// The settings for how users reach a gateway.
 ///
-/// @param names further host names by which it may be called
-/// @param url the address that people are given, with the path of a proxy if there is one; absent
-///   to derive it
-/// @param plainHttp whether the port also answers requests without HTTPS
+/// @param names additional host names that clients may use
+/// @param url the public URL, including any path prefix of a proxy, or empty to derive it
+/// @param plainHttp whether the port also accepts plain HTTP
 public record Site(List<String> names, Optional<URI> url, Proxies proxies, boolean plainHttp) {
   /// The site of a node that has none of these settings.
   public static final Site STANDARD = new Site(List.of(), Optional.empty(), Proxies.NONE, true);
@@ -22,10 +21,10 @@ public record Site(List<String> names, Optional<URI> url, Proxies proxies, boole
     names = List.copyOf(names);
   }
 
-  /// The address that people should use, without a final slash. Without a setting it has HTTPS,
-  /// except on loopback, where a browser needs none.
+  /// Returns the URL that users should open, without a trailing slash. Unless a URL is configured,
+  /// it uses HTTPS, except on loopback, where browsers don't need it.
   ///
-  /// @param host the address or name at which the API listens; may be `0.0.0.0`
+  /// @param host the address or name on which the API listens, which may be `0.0.0.0`
   public URI publicUrl(String host, int port) {
     if (url.isPresent()) {
       return url.get();

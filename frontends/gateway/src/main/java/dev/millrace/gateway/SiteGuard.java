@@ -11,9 +11,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/// Refuses requests that a browser sends for a web page of another site. Another port of the same
-/// host is another site. Such a page tells its origin. A page whose host name an attacker's DNS
-/// points to this node (rebinding) calls the node by a name that it hasn't. See decision 46.
+/// Rejects requests that a browser sends on behalf of another site's page (cross-site request
+/// forgery). Another port on the same host counts as another site. Such requests are recognized by
+/// their origin. DNS rebinding, in which an attacker's host name resolves to this node, is
+/// recognized by a `Host` header that isn't one of the node's names. See decision 46.
 final class SiteGuard implements HttpHandler {
   private static final int MISDIRECTED_REQUEST = 421;
   private static final Set<String> READING = Set.of("GET", "HEAD", "OPTIONS");
@@ -32,7 +33,7 @@ final class SiteGuard implements HttpHandler {
     this.next = new AuthorityProof(config, next);
   }
 
-  /// Accepts the names under which a server on this address can be reached.
+  /// Updates the accepted host names for a new bind address.
   void boundTo(String bind) {
     hosts = new HostNames(bind, config.hosts(), site);
   }
@@ -91,7 +92,8 @@ final class SiteGuard implements HttpHandler {
     }
   }
 
-  /// A request that does not look secure may have passed a TLS proxy that the settings don't name.
+  /// Returns whether an origin is this node's own. An HTTPS origin is accepted even on a plain
+  /// connection, because the request may have passed through a TLS proxy that isn't configured.
   private boolean isOwn(String origin, String authority, boolean secure) {
     return origin.equalsIgnoreCase("https://" + authority)
         || (!secure && origin.equalsIgnoreCase("http://" + authority))

@@ -8,14 +8,15 @@ import java.io.OutputStream;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/// Passes on what is written after the first `skip` bytes.
+/// An output stream that discards the first `skip` bytes, so that a reader can resume a job's
+/// result.
 final class SkippingOutput extends BlockOutput {
   private final OutputStream sink;
   private final Optional<Long> expected;
   private final CRC32C crc = new CRC32C();
   private long skip;
 
-  /// @param expected the CRC32C of the bytes that the reader has already
+  /// @param expected the CRC32C of the bytes that the reader has already received
   SkippingOutput(OutputStream sink, long skip, Optional<Long> expected) {
     this.expected = expected;
     this.sink = sink;
@@ -33,7 +34,7 @@ final class SkippingOutput extends BlockOutput {
     }
   }
 
-  /// Checks that the skipped bytes are those that the reader has.
+  /// Checks that the skipped bytes match the bytes that the reader has already received.
   ///
   /// @throws MillraceException DIGEST_MISMATCH
   void verify() {

@@ -33,9 +33,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Turns the body of a request into the job of its query.
+/// Converts the body of a SQL request into a job request.
 final class SqlRequests {
-  /// The largest body. It is enough for the longest query in any writing system.
+  /// The maximum body size, which fits the longest allowed query at four bytes per character.
   private static final int MAX_BYTES = 4 * QueryText.MAX_CHARS;
 
   /// Bounds the heap that a parsed body takes.

@@ -35,14 +35,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The routes that answer a query with its rows. An answer begins when the query has succeeded, and
-/// has a length. So a failure is always JSON, and every client notices an answer that breaks off.
+/// The routes that run a SQL query and return its rows. The response starts only after the query
+/// has succeeded, and includes its length. Failures are therefore always JSON, and any client can
+/// detect a truncated response.
 final class SqlRoutes {
   private static final String JOB = "x-millrace-job";
   private static final String NOTES = "x-millrace-notes";
   private static final String NOTES_LEFT_OUT = "x-millrace-notes-left-out";
 
-  /// By default nginx refuses an answer whose header has more than 4 KiB.
+  /// By default, nginx rejects a response with more than 4 KiB of headers.
   private static final int NOTES_CHARS = 3000;
 
   private static final String CSV = "text/csv";
@@ -108,7 +109,8 @@ final class SqlRoutes {
     return exchange.query().number("wait", 0, ApiNames.POLL_MILLIS);
   }
 
-  /// The format that a client likes best (RFC 9110, 12.5.1).
+  /// Returns the format that the client prefers, according to its `Accept` header (RFC 9110,
+  /// 12.5.1).
   private static ResultFormat accepted(String accept) {
     return Stream.of(accept.toLowerCase(Locale.ROOT).split(",", -1))
         .filter(range -> weight(range) > 0)
@@ -190,8 +192,9 @@ final class SqlRoutes {
         .withDetails(job.errorInfo().map(ErrorInfo::details).orElse(Map.of()));
   }
 
-  /// Whether a query has stopped to ask how to read a file. A failure without a reason comes from
-  /// an earlier release, or from reading a file's header, and only its advice shows that.
+  /// Returns whether a query stopped to ask how to read a file. Failures from earlier releases, or
+  /// from reading a file's header, have no reason code, so they are recognized by the advice in
+  /// their message.
   private static boolean asks(JobInfo job) {
     String reason = job.errorInfo().map(ErrorInfo::reason).orElse("");
     return reason.isEmpty()
@@ -199,7 +202,8 @@ final class SqlRoutes {
         : reason.equals("question");
   }
 
-  /// The notes as a JSON array in ASCII, without those that do not fit.
+  /// Returns headers that contain the notes as an ASCII JSON array. Notes that don't fit are
+  /// omitted and counted.
   private static Map<String, String> notes(List<String> notes) {
     List<String> sent = new ArrayList<>();
     int room = NOTES_CHARS;

@@ -18,13 +18,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The header `Upload-Metadata` of tus: pairs of a name and a value in base 64, between commas.
+/// Parses the tus `Upload-Metadata` header, a comma-separated list of names with Base64 values.
 final class UploadMetadata {
   private static final Pattern PAIR = Pattern.compile(" *([!-~]+)(?: ([A-Za-z0-9+/=]*))? *");
 
   private UploadMetadata() {}
 
-  /// The upload that the header describes. Other names than its own are ignored.
+  /// Returns the upload that the header describes. Unknown names are ignored.
   static NewUpload read(String header, long lengthBytes, Optional<Long> cutoff) {
     Map<String, String> values = pairs(header);
     return new NewUpload(

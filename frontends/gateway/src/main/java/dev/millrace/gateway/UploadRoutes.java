@@ -105,7 +105,8 @@ final class UploadRoutes {
         .requiredHeader("Tus-Resumable", String.class, VERSION);
   }
 
-  /// Checks the version of the protocol. Failures get its header fields too.
+  /// Wraps an action to check the tus protocol version, and to add the tus headers to every
+  /// response, including failures.
   private static CustomRoute.Handler<UploadRoutes> checked(Action action) {
     return (routes, exchange, path) -> {
       Response response;
@@ -199,7 +200,8 @@ final class UploadRoutes {
     return exchange.header("Content-Type").filter(BYTES_TYPE::equalsIgnoreCase).isPresent();
   }
 
-  /// A client must not believe that these were acted on.
+  /// Rejects the headers of unsupported extensions, so that a client can't assume they were
+  /// honored.
   private static void refuseExtensions(Exchange exchange) {
     for (String name :
         List.of("Upload-Defer-Length", "Upload-Concat", "Upload-Checksum", "Content-MD5")) {

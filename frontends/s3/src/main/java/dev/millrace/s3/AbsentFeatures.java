@@ -7,8 +7,8 @@ import dev.millrace.s3client.protocol.XmlWriter;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The part of [S3Operations] for settings that no bucket has. Tools that read all settings learn
-/// that these are off. To turn one on answers NotImplemented.
+/// The part of [S3Operations] for bucket features that Millrace doesn't have. Tools that read all
+/// settings are told that these features are off. An attempt to turn one on gets `NotImplemented`.
 final class AbsentFeatures {
 
   private AbsentFeatures() {}
@@ -36,7 +36,8 @@ final class AbsentFeatures {
         operation("DeleteBucketWebsite", "DELETE /bucket?website", call -> call.answer(204)));
   }
 
-  /// Like the location, these answers tell only that the bucket exists.
+  /// Declares an operation that needs the same permission as `GetBucketLocation`, because its
+  /// response reveals only that the bucket exists.
   private static S3Operation operation(String name, String route, Consumer<S3Call> handler) {
     return S3Operation.operation(name, route, S3Action.GET_BUCKET_LOCATION, handler);
   }

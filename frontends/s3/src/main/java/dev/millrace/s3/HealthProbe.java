@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /// The health checks of MinIO, which Compose files, load balancers and `mc ready` call.
 public enum HealthProbe {
-  /// The process answers.
+  /// The process responds.
   LIVE,
   /// The gateway reaches the catalog.
   READY,
@@ -13,10 +13,11 @@ public enum HealthProbe {
   READ,
   /// The store can be read and written.
   WRITE,
-  /// The store goes on without this node.
+  /// The store would keep working without this node.
   MAINTENANCE;
 
-  /// The probe that a request means. A signed request means an object in the bucket `minio`.
+  /// Returns the probe that a request asks for. A signed request refers to an object in the bucket
+  /// `minio` instead.
   static Optional<HealthProbe> of(S3Request request) {
     if (!request.bucket().equals("minio")
         || !request.reads()

@@ -14,11 +14,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Reduces a request to what its operation obeys. A header or a parameter is refused only when
-/// ignoring it would break what the caller asked for (decision 111). Other `x-amz-` headers are
-/// removed, so that they can't meet a condition of a policy. Pure.
+/// Removes the headers and parameters that a request's operation doesn't support. One is rejected
+/// only if ignoring it would break what the caller asked for (decision 111). Other `x-amz-` headers
+/// are removed, so that they can't satisfy a policy condition. Pure.
 final class RequestFilter {
-  /// Signatures, bodies and the guard obey these for all operations.
+  /// The headers that signature checking, body decoding and the guard handle for all operations.
   private static final Set<String> COMMON_HEADERS =
       Stream.concat(
               Stream.of(ChecksumAlgorithm.values()).map(ChecksumAlgorithm::header),
@@ -31,12 +31,13 @@ final class RequestFilter {
                   "x-amz-expected-bucket-owner"))
           .collect(Collectors.toUnmodifiableSet());
 
-  /// Empty metadata is stored. An empty source or key is a mistake, which the handler reports.
+  /// The headers that are kept even when empty. Empty metadata is stored, and an empty copy source
+  /// or key is an error that the handler reports.
   private static final Pattern KEPT_WHEN_EMPTY =
       Pattern.compile("x-amz-(meta-.*|copy-source|.*-customer-key)");
 
-  /// Conditions, checksums by unknown algorithms, appends, renames, and the dates and ETags that
-  /// MinIO's replication sets.
+  /// Headers that a write must not ignore: conditions, checksums with unknown algorithms, appends,
+  /// renames, and the dates and ETags that MinIO's replication sets.
   private static final Pattern ESSENTIAL_TO_CHANGES =
       Pattern.compile(
           "x-amz-(if-.*|source-expected-bucket-owner|checksum-(?!(mode|type|algorithm)$).*"
@@ -55,12 +56,13 @@ final class RequestFilter {
           "max-parts",
           "max-uploads");
 
-  /// S3 names each new operation by such a parameter without a value.
+  /// Matches a parameter that may select an unknown operation. S3 identifies each new operation by
+  /// such a parameter without a value.
   private static final Pattern OPERATION_NAME = Pattern.compile("(?!x-)[a-z][-A-Za-z]+");
 
   private RequestFilter() {}
 
-  /// The request as the guard and the handler see it.
+  /// Returns the request as the guard and the handler should see it.
   ///
   /// @throws S3Exception NotImplemented, InvalidArgument
   static S3Request apply(S3Request sent, S3Operation operation) {
@@ -109,7 +111,7 @@ final class RequestFilter {
     return kept;
   }
 
-  /// With these headers MinIO does something else than the operation.
+  /// Rejects the headers with which MinIO would do something other than the standard operation.
   private static void refuseExtensions(S3Request request, S3Operation operation) {
     if (operation.describesNewVersion() && request.flag("x-amz-meta-snowball-auto-extract")) {
       throw S3Exception.notImplemented("Unpacking an uploaded archive (snowball)");

@@ -34,7 +34,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes each request through the same steps: decode, authenticate, route, filter, ask the guard,
+/// Takes each request through the same steps: decode, authenticate, route, filter, authorise and
 /// handle. Thread-safe.
 final class S3Handler implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(S3Handler.class);
@@ -204,7 +204,7 @@ final class S3Handler implements HttpHandler {
     }
   }
 
-  /// The answer to a request that the HTTP server refuses by itself.
+  /// Builds the response to a request that the HTTP server itself rejects.
   Response refusal(int status, ErrorCode code, String message) {
     monitoring.answered().accept(UNKNOWN_OPERATION, status);
     S3Error error =

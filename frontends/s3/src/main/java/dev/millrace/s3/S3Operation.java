@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /// One operation of the S3 protocol.
 ///
-/// @param name as in the reference of S3
-/// @param subresource the parameter that selects it; empty for none
+/// @param name the name in the S3 API reference
+/// @param subresource the query parameter that selects the operation; empty if there is none
 /// @param copy whether the header `x-amz-copy-source` selects it
-/// @param action what the guard must allow before the handler runs. Absent when the handler asks by
-///   itself
-/// @param headers the `x-amz-` and `x-minio-` headers that the handler obeys, besides the common
-///   ones. A final `*` stands for any ending
+/// @param action the action that the guard must allow before the handler runs. Empty if the handler
+///   checks permissions itself
+/// @param headers the `x-amz-` and `x-minio-` headers that the handler supports, besides the common
+///   ones. A trailing `*` matches any suffix
 record S3Operation(
     String name,
     String method,
@@ -26,7 +26,7 @@ record S3Operation(
     Optional<S3Action> action,
     Consumer<S3Call> handler,
     List<String> headers) {
-  /// What the path names.
+  /// The kind of resource that a request's path refers to.
   enum Target {
     SERVICE,
     BUCKET,
@@ -78,13 +78,14 @@ record S3Operation(
     return action.orElse(null) == wanted;
   }
 
-  /// Whether its headers give a version its metadata, encryption and lock.
+  /// Returns whether the operation's headers set the metadata, encryption and lock of a new
+  /// version.
   boolean describesNewVersion() {
     return does(S3Action.PUT_OBJECT) && !subresource.equals("uploadId");
   }
 
-  /// Whether an `x-amz-checksum-` header is about the body. When an upload is completed, it is
-  /// about the whole object.
+  /// Returns whether an `x-amz-checksum-` header describes the request body. When a multipart
+  /// upload is completed, it describes the whole object instead.
   boolean checksumIsOfBody() {
     return !(method.equals("POST") && subresource.equals("uploadId"));
   }

@@ -11,7 +11,7 @@ import dev.millrace.s3.events.Notifications;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The table of all S3 operations. Whatever is not in it answers NotImplemented.
+/// The table of all S3 operations. Anything not listed here gets `NotImplemented`.
 final class S3Operations {
   static final List<S3Operation> ALL =
       Stream.of(StorageOperations.all(), access(), events(), AbsentFeatures.all())

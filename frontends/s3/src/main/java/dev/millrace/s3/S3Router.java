@@ -53,7 +53,8 @@ final class S3Router {
         });
   }
 
-  /// Several subresources give a text that no route has.
+  /// Returns a request's subresource. Several subresources are joined into a string that matches no
+  /// route.
   private static String subresource(S3Request request) {
     if (request.parameters().isEmpty()) {
       return "";

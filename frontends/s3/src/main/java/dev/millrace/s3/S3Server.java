@@ -14,20 +14,20 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
-/// A node's S3 endpoint, running.
+/// A node's running S3 endpoint.
 public final class S3Server implements AutoCloseable {
-  /// Anonymous callers can send bodies too, so a body may not pause for long.
+  /// Limits how long a request body may stall, because anonymous callers can send bodies too.
   private static final Duration BODY_IDLE = Duration.ofSeconds(60);
 
   private static final long BODY_BYTES_PER_SECOND = 100;
 
-  /// How the endpoint is served.
+  /// The endpoint's settings.
   ///
-  /// @param port 0 for any free one
-  /// @param domains the host names under which `BUCKET.NAME` means a bucket, in lower case
-  /// @param https absent for plain HTTP alone
-  /// @param plainHttp whether requests without HTTPS are answered
-  /// @param corsOrigins the patterns of the sites that may call a bucket without CORS rules
+  /// @param port 0 for any free port
+  /// @param domains the lowercase host names under which `BUCKET.NAME` addresses a bucket
+  /// @param https empty for plain HTTP only
+  /// @param plainHttp whether requests without HTTPS are accepted
+  /// @param corsOrigins patterns for the origins that may call a bucket that has no CORS rules
   public record Config(
       String bind,
       int port,
@@ -42,10 +42,10 @@ public final class S3Server implements AutoCloseable {
     }
   }
 
-  /// What connects the endpoint to the monitoring of its node.
+  /// The hooks that connect the endpoint to its node's monitoring.
   ///
-  /// @param health whether a probe passes
-  /// @param answered gets the name of the operation and the status of each answer. Callers can't
+  /// @param health tests whether a probe passes
+  /// @param answered receives the operation name and the status of each response. Callers can't
   ///   choose the names
   public record Monitoring(Predicate<HealthProbe> health, ObjIntConsumer<String> answered) {}
 
@@ -55,7 +55,7 @@ public final class S3Server implements AutoCloseable {
     this.server = server;
   }
 
-  /// Binds and begins to answer.
+  /// Binds the port and starts serving requests.
   ///
   /// @throws dev.millrace.base.MillraceException UNAVAILABLE when the address cannot be bound
   public static S3Server start(Config config, S3Access access, Clock clock, Monitoring monitoring) {

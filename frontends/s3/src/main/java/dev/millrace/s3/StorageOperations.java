@@ -17,9 +17,10 @@ import dev.millrace.s3.objects.Tags;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The part of [S3Operations] for what is stored.
+/// The part of [S3Operations] for buckets, objects, multipart uploads, tags and locks.
 final class StorageOperations {
-  /// On a part or a completion these repeat what the upload has. A read refuses them.
+  /// On a part or a completion, these encryption headers repeat the upload's settings. A read
+  /// rejects them.
   private static final String ENCRYPTION = "x-amz-server-side-encryption";
 
   private static final String KEY_NAME = ENCRYPTION + "-aws-kms-key-id";

@@ -15,8 +15,8 @@ import dev.millrace.worker.data.TaskData;
 import java.util.HashSet;
 import java.util.Set;
 
-/// The jobs whose pieces one volunteer may see. The gateway decides that itself, from the orders
-/// and the catalog, and does not rely on the balancer. Thread-safe.
+/// Tracks the jobs whose pieces one volunteer may see. The gateway decides this itself, from the
+/// task orders and the catalog, instead of relying on the balancer. Thread-safe.
 final class JobGrants {
   private static final int CACHED_GRANTS = 256;
 
@@ -29,7 +29,7 @@ final class JobGrants {
     this.ledger = ledger;
   }
 
-  /// Takes note of each order that gets its data from the returned source.
+  /// Wraps a data source so that every order that uses it is recorded here.
   TaskData.Source watching(TaskData.Source data) {
     return new TaskData.Source() {
       @Override

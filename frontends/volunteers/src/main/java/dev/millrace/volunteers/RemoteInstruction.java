@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/// A built-in instruction whose pieces a volunteer computes.
+/// Wraps a built-in instruction so that a volunteer computes its pieces.
 record RemoteInstruction(Instruction own, RemoteTasks tasks) implements Instruction {
   @Override
   public InstructionInfo info() {

@@ -23,8 +23,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The tasks that one volunteer has. Each is served by its own thread of the gateway's worker,
-/// which alone may use its input and output. Thread-safe.
+/// The gateway's side of the tasks that one volunteer is running. Each task is served by its own
+/// thread of the gateway's worker, and only that thread may use the task's input and output.
+/// Thread-safe.
 final class RemoteTasks {
   /// How often a waiting task checks whether it was cancelled.
   private static final long CHECK_MILLIS = 100;
@@ -60,15 +61,15 @@ final class RemoteTasks {
     return inboxes.isEmpty();
   }
 
-  /// Hands a packet to its task. One for a task that has ended is dropped.
+  /// Delivers a packet to its task. A packet for a task that has ended is dropped.
   ///
-  /// @return false when it exceeds the credit
+  /// @return false if the packet exceeds the task's credit
   boolean deliver(Packet.OfTask packet) {
     BlockingQueue<Packet.OfTask> inbox = inboxes.get(packet.attempt());
     return inbox == null || inbox.offer(packet);
   }
 
-  /// Makes the volunteer compute a piece, as [dev.millrace.program.Call#run].
+  /// Has the volunteer compute a piece. See [dev.millrace.program.Call#run].
   Bytes run(
       String program,
       List<String> arguments,
@@ -116,7 +117,7 @@ final class RemoteTasks {
   }
 
   private final class Served {
-    /// The queue has room for the credit, and for the result after it.
+    /// Holds as many requests as the credit allows, plus the final result.
     private final BlockingQueue<Packet.OfTask> inbox = new ArrayBlockingQueue<>(Packet.CREDIT + 1);
 
     private final PieceInput input;
@@ -126,7 +127,7 @@ final class RemoteTasks {
     private long heardNanos = beganNanos;
     private long permittedNanos = beganNanos;
 
-    /// What the context's buffer holds.
+    /// The range of the input that is currently in the context's buffer.
     private int bufferedSegment = -1;
 
     private long bufferedPosition;
@@ -191,7 +192,7 @@ final class RemoteTasks {
       channel.send(packet);
     }
 
-    /// A volunteer gets only bytes of its piece.
+    /// Reads the bytes that the volunteer asks for, after checking that they are within its piece.
     private byte[] read(Packet.Read wanted) {
       List<Segment> segments = input.segments();
       int index = wanted.segment();

@@ -35,10 +35,10 @@ import java.util.stream.Stream;
 /// decision 54.
 public final class VolunteerEndpoint implements Registration {
 
-  /// The heap that one task of a volunteer can take here: its buffer and its packets.
+  /// The heap that one volunteer task can use on the gateway, for its buffer and its packets.
   private static final long PLACE_BYTES = 2 * ByteUnits.MIB;
 
-  /// Volunteers get this part of the heap.
+  /// The maximum heap size is divided by this to get the volunteers' share.
   private static final int HEAP_SHARE = 4;
 
   private static final String BEARER = "Bearer ";
@@ -49,10 +49,10 @@ public final class VolunteerEndpoint implements Registration {
   private final int mostSessions;
   private final Set<VolunteerSession> sessions = ConcurrentHashMap.newKeySet();
 
-  /// The sessions that had ended at the last step. Their goodbyes have had time to leave.
+  /// The sessions that had ended by the last step. Their `Bye` packets have had time to be sent.
   private final Set<VolunteerSession> leaving = ConcurrentHashMap.newKeySet();
 
-  /// The sessions whose end the catalog has not been told.
+  /// The sessions whose end hasn't been recorded in the catalog yet.
   private final Map<VolunteerId, VolunteerSession> unreported = new ConcurrentHashMap<>();
 
   private final ExecutorService stopping = Executors.newVirtualThreadPerTaskExecutor();
@@ -84,7 +84,8 @@ public final class VolunteerEndpoint implements Registration {
     return Route.open("GET", Packet.PATH, (exchange, _) -> connect(exchange));
   }
 
-  /// Records this gateway's address, so that the volunteers and logins of other gateways learn it.
+  /// Records this gateway's address, so that volunteers and logins that use other gateways can
+  /// discover it.
   public void advertise(NodeId gateway) {
     timers.add(
         duties.start(
@@ -115,7 +116,7 @@ public final class VolunteerEndpoint implements Registration {
     }
   }
 
-  /// A token has one session, and at most one more that says goodbye.
+  /// Adds a session. Each token has one active session, plus at most one that is closing.
   private synchronized void add(VolunteerSession session) {
     for (VolunteerSession other : sessions) {
       if (other.volunteer().equals(session.volunteer()) && other.hasEnded()) {
@@ -130,7 +131,7 @@ public final class VolunteerEndpoint implements Registration {
     }
     if (!stepping) {
       stepping = true;
-      // Two threads, so that a catalog that does not answer delays no packet.
+      // Use two threads, so that an unresponsive catalog can't delay packets.
       timers.add(duties.start(Duty.VOLUNTEER_PACKETS, this::stepChannels));
       timers.add(duties.start(Duty.VOLUNTEERS, this::review));
     }
@@ -156,7 +157,8 @@ public final class VolunteerEndpoint implements Registration {
     }
   }
 
-  /// Ends the sessions that may not go on, and tells the catalog of the others.
+  /// Ends the sessions of revoked or suspended volunteers, and updates the sessions' presence
+  /// records in the catalog.
   private void review() {
     List<VolunteerSession> arrived =
         Stream.concat(sessions.stream(), unreported.values().stream())

@@ -29,19 +29,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One connection of a volunteer. From its `hello` on the balancer sees it as a worker, except
-/// while it pauses. Thread-safe.
+/// One connection from a volunteer. After its `hello`, the balancer sees the volunteer as a worker,
+/// except while it is paused. Thread-safe.
 final class VolunteerSession {
   private static final Logger LOG = LoggerFactory.getLogger(VolunteerSession.class);
 
-  /// The most tasks that one volunteer has.
+  /// The maximum number of tasks that one volunteer can hold.
   static final int MAX_PLACES = 24;
 
   private static final int PAUSE_CHARS = 100;
 
-  /// What all sessions of a gateway share.
+  /// The dependencies that all sessions of a gateway share.
   ///
-  /// @param places one permit for each task that volunteers may have
+  /// @param places one permit for each task that volunteers may hold
   record Parts(
       ProxyWorkers host,
       Instructions builtIn,
@@ -146,7 +146,7 @@ final class VolunteerSession {
     }
   }
 
-  /// The built-in instructions of which the volunteer has the same version.
+  /// Returns the built-in instructions for which the volunteer has the same version as this node.
   private List<Instruction> shared(Packet.Hello first) {
     return parts.builtIn().all().stream()
         .filter(
@@ -155,7 +155,8 @@ final class VolunteerSession {
         .toList();
   }
 
-  /// Ends the session of a volunteer that is revoked or suspended, and returns whether it goes on.
+  /// Ends the session if the volunteer is revoked or suspended. Returns whether the session
+  /// continues.
   boolean admit(Optional<Reputation> reputation) {
     if (reputation.isEmpty()) {
       end("its token was revoked: ask an administrator for a new one", false);
@@ -167,7 +168,7 @@ final class VolunteerSession {
     return !hasEnded();
   }
 
-  /// Offers the volunteer to the balancer, if it wants tasks and the gateway has room for them.
+  /// Offers the volunteer to the balancer, if it wants tasks and the gateway has capacity for them.
   synchronized void offer() {
     Packet.Hello first = hello;
     if (first == null || hosted.isPresent() || pause.isPresent() || hasEnded()) {
@@ -183,13 +184,14 @@ final class VolunteerSession {
     }
   }
 
-  /// The balancer takes the worker for lost. Waits for its tasks to stop.
+  /// Unregisters the worker, which the balancer then treats as lost, and waits for its tasks to
+  /// stop.
   synchronized void withdraw() {
     hosted.ifPresent(Registration::close);
     hosted = Optional.empty();
   }
 
-  /// Says goodbye. The endpoint closes the socket a moment later.
+  /// Ends the session with a `Bye` packet. The endpoint closes the socket a moment later.
   void end(String why, boolean retry) {
     channel.send(new Packet.Bye("volunteer '" + volunteer.name() + "': " + why, retry));
     channel.closed(why);
@@ -202,9 +204,9 @@ final class VolunteerSession {
     }
   }
 
-  /// Keeps the volunteer's presence true, or ends the session when a later one has replaced it.
+  /// Updates the volunteer's presence record, or ends this session if a later one has replaced it.
   ///
-  /// @param stored read after the session had arrived
+  /// @param stored the presence record, read after this session was recorded
   void report(Row<Presence> stored) {
     if (!stored.value().session().equals(id)) {
       replaced();

@@ -1,5 +1,10 @@
-/// What a gateway does for volunteers: it is their worker for the balancer, and passes them the
-/// pieces that they may see.
+/// The gateway's side of volunteer computing. The gateway acts as a worker on each volunteer's
+/// behalf, and passes it only the pieces that it may see.
+///
+/// Start with `VolunteerEndpoint`, which authenticates a connection and creates a
+/// `VolunteerSession`. The session registers a worker with the balancer. When a task arrives,
+/// `RemoteInstruction` passes it to `RemoteTasks`, which checks `JobGrants`, sends the task to the
+/// volunteer, and serves its reads and writes.
 @NullMarked
 package dev.millrace.volunteers;
 

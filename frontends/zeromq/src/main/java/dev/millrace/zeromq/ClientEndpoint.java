@@ -23,15 +23,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/// Serves all clients of a gateway's control port. Thread-safe. See decision 38.
+/// Serves all ZeroMQ clients on a gateway's control port. Thread-safe. See decision 38.
 public final class ClientEndpoint implements Clients, Registration {
 
-  /// Makes a foreign worker known to the balancer.
+  /// Registers a foreign worker, which is an external program that runs tasks, with the balancer.
   public interface Host {
-    /// Runs the tasks of an instruction as a worker of its own. Closing the registration cancels
-    /// them.
+    /// Starts a separate worker that runs the tasks of an instruction. Closing the registration
+    /// cancels them.
     ///
-    /// @throws MillraceException ACCESS_DENIED when this node has an instruction of that name
+    /// @throws MillraceException `ACCESS_DENIED` if this node already has an instruction with that
+    ///   name
     Registration host(NodeId worker, Instruction instruction);
   }
 
@@ -41,10 +42,11 @@ public final class ClientEndpoint implements Clients, Registration {
   private final Wakeup connected = new Wakeup();
   private volatile boolean closed;
 
-  /// Stopping a worker waits for its tasks, which must not delay the next revocation.
+  /// Stops workers in the background. Stopping one waits for its tasks, which must not delay the
+  /// next revocation.
   private final ExecutorService stopping = Executors.newVirtualThreadPerTaskExecutor();
 
-  /// @param keys as [#withKey]
+  /// @param keys looks up a client key by its public key, for [#withKey]
   public ClientEndpoint(
       Function<Bytes, Optional<ClientKey>> keys,
       ClientFiles files,
@@ -71,8 +73,8 @@ public final class ClientEndpoint implements Clients, Registration {
     return handler;
   }
 
-  /// Gives up the clients that are silent or whose key was revoked, and stops the workers of those
-  /// that have gone.
+  /// Ends the sessions of clients that have timed out or whose key was revoked, and stops the
+  /// workers of ended sessions.
   public void step() {
     if (visits.isEmpty()) {
       DutyRun.idleUntil(connected);

@@ -29,11 +29,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Answers the requests of one connection, as far as its key has the right. Thread-safe.
+/// Handles the requests of one connection, within the permissions of its client key. Thread-safe.
 final class ClientHandler implements Clients.Handler {
   private static final Logger LOG = LoggerFactory.getLogger(ClientHandler.class);
 
-  /// What all handlers of a gateway share.
+  /// The dependencies that all handlers of a gateway share.
   record Parts(
       ClientFiles files,
       ClientEndpoint.Host host,
@@ -123,7 +123,7 @@ final class ClientHandler implements Clients.Handler {
 
   private synchronized ForeignWorker register(ClientRequest.Idle offer) {
     ClientFiles.require(key, ClientRight.WORK);
-    connection.requireOpen(); // Otherwise no one would stop the worker.
+    connection.requireOpen(); // Otherwise nobody would stop the worker.
     ForeignWorker known = worker;
     if (known == null) {
       NodeId id = new NodeId(parts.ids().timeOrdered());
@@ -163,7 +163,8 @@ final class ClientHandler implements Clients.Handler {
     connection.end(failure(ErrorCode.NO_SUCH_SESSION, "its connection has ended: connect again"));
   }
 
-  /// Ends the session. The connection stays, and all its further requests get this failure.
+  /// Ends the session. The connection stays open, and all further requests on it fail with this
+  /// error.
   void giveUp(ErrorCode code, String why) {
     if (connection.end(failure(code, why))) {
       count(why);

@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// What is under way between a gateway and one client. The client has one request at a time, and
-/// must have answered all pieces of the last one. So a client that stops reading keeps no more
-/// memory than the credit of one transfer. Thread-safe.
+/// Tracks the requests in flight between a gateway and one client. A client may have only one
+/// request at a time, and must have responded to all pieces of the previous one. A client that
+/// stops reading therefore ties up no more memory than one transfer's credit. Thread-safe.
 final class Connection {
-  /// The longest wait for the answer to a piece, and for the next request of a worker.
+  /// The longest wait for the response to a piece, and for a worker's next request.
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private record Asked(CompletableFuture<Message> answer, long sentNanos) {}
@@ -41,7 +41,8 @@ final class Connection {
     this.clock = clock;
   }
 
-  /// @throws MillraceException BUSY; the reason why the connection was ended
+  /// @throws MillraceException `BUSY` if a request is still in progress, or the error with which
+  ///   the connection was ended
   synchronized void beginRequest() {
     requireOpen();
     if (inRequest || oldest().isPresent()) {
@@ -64,9 +65,10 @@ final class Connection {
     }
   }
 
-  /// Sends a request to the client. The future fails at the latest when the connection is ended.
+  /// Sends a request to the client. If no response arrives, the future fails at the latest when the
+  /// connection is ended.
   CompletableFuture<Message> ask(Message request) {
-    // Not under the lock: this may wait for the messenger's thread, which calls end().
+    // Don't hold the lock here: this may wait for the messenger's thread, which calls end().
     var asked =
         new Asked(
             hasEnded() ? new CompletableFuture<>() : client.ask(request, TIMEOUT),
@@ -78,18 +80,18 @@ final class Connection {
     return asked.answer();
   }
 
-  /// Whether the client has let the gateway wait for too long.
+  /// Returns whether the client has kept the gateway waiting for too long.
   ///
-  /// @param owesRequests whether it must also be heard between its requests
+  /// @param owesRequests whether the client must also keep sending requests, as a worker must
   synchronized boolean isSilent(boolean owesRequests) {
     long limitNanos = clock.nanoTime() - TIMEOUT.toNanos();
     return oldest().filter(asked -> asked.sentNanos() - limitNanos < 0).isPresent()
         || (owesRequests && !inRequest && lastRequestNanos - limitNanos < 0);
   }
 
-  /// Fails what is under way, and all later requests.
+  /// Fails all requests in flight, and all later ones.
   ///
-  /// @return false when it had ended before
+  /// @return false if the connection had already ended
   synchronized boolean end(MillraceException reason) {
     if (hasEnded()) {
       return false;

@@ -25,8 +25,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One attempt at a foreign worker. Only the task's thread may use its input and output, so the
-/// threads of the worker's requests hand them to [#serve]. Thread-safe.
+/// One attempt to run a task on a foreign worker. Only the task's own thread may use its input and
+/// output, so the threads that receive the worker's requests pass them to [#serve]. Thread-safe.
 final class ForeignTask {
   private record Request(
       ClientRequest.OfAttempt what, Encoding encoding, CompletableFuture<Message> answer) {}
@@ -79,10 +79,10 @@ final class ForeignTask {
     return ClientCodec.order(encoding, attempt, program, options, segments.size());
   }
 
-  /// Waits until the task's thread has answered.
+  /// Passes a request to the task's thread, and waits for the response.
   ///
-  /// @throws MillraceException CANCELLED for another attempt, and when this one has ended or ends
-  ///   with this request; INVALID_RANGE
+  /// @throws MillraceException `CANCELLED` if the request is for another attempt, or if this
+  ///   attempt has ended or ends with this request; `INVALID_RANGE` for an unknown input
   Message answer(ClientRequest.OfAttempt what, Encoding encoding) {
     Request next = new Request(what, encoding, new CompletableFuture<>());
     post(next);
@@ -107,7 +107,7 @@ final class ForeignTask {
     notifyAll();
   }
 
-  /// Refuses the request that waits, and all later ones.
+  /// Ends the attempt, and rejects the pending request and all later ones.
   synchronized void end() {
     ended = true;
     if (request != null) {
@@ -120,11 +120,12 @@ final class ForeignTask {
     return ended;
   }
 
-  /// Answers the worker until it has finished. When the worker has gone, this waits until the task
-  /// is cancelled, so that the balancer hears of a lost worker and not of a failed task.
+  /// Handles the worker's requests until it has finished. If the worker has disconnected, this
+  /// waits until the task is cancelled, so that the balancer sees a lost worker instead of a failed
+  /// task.
   ///
-  /// @throws MillraceException PROGRAM_FAILED; UNAVAILABLE when the worker broke off; what input
-  ///   and output throw
+  /// @throws MillraceException `PROGRAM_FAILED`, `UNAVAILABLE` if the worker abandoned the task, or
+  ///   any error from the input or output
   void serve() {
     while (true) {
       context.check();

@@ -28,8 +28,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// A connected program that runs tasks, in the form of an instruction. So the gateway's part of its
-/// tasks is that of any worker: keys, reading, sealing, results. Thread-safe.
+/// Presents a connected external program as an instruction. The gateway therefore handles its tasks
+/// like any worker's, including keys, reading, encryption and results. Thread-safe.
 ///
 /// ```
 ///          a task's thread meets its request
@@ -64,7 +64,7 @@ final class ForeignWorker implements Instruction {
         id, info.name(), offer.version(), task != null && !task.hasEnded());
   }
 
-  /// Answers an idle worker: with a task, or with [Message#DONE] when none comes soon.
+  /// Responds to an idle worker with a task, or with [Message#DONE] if none arrives soon.
   Message nextOrder(ClientRequest.Idle idle, Encoding encoding) {
     if (!idle.equals(offer)) {
       throw MillraceException.invalid(
@@ -89,7 +89,7 @@ final class ForeignWorker implements Instruction {
     return info;
   }
 
-  /// Depends on the key, so that the answers of a revoked one are not reused.
+  /// Depends on the client key, so that results computed with a revoked key aren't reused.
   @Override
   public long semantics() {
     return key.value().low() + offer.version();
@@ -136,7 +136,8 @@ final class ForeignWorker implements Instruction {
       }
     }
 
-    /// Waits without the slot, which the task that the worker has now may need.
+    /// Waits for the worker to take the task. The slot is released meanwhile, because the worker's
+    /// current task may need it.
     private void handOver(ForeignTask task, TaskContext context) {
       AtomicBoolean taken = new AtomicBoolean();
       Waits.Wait offering =

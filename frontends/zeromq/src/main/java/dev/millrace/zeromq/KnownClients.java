@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The client keys of the cluster, as a gateway knows them. Each change of the registry makes a new
-/// map, so the catalog is asked only then. Thread-safe.
+/// A gateway's cache of the cluster's client keys. Every change to the registry produces a new
+/// cluster map, so the catalog is queried only when the map has changed. Thread-safe.
 public final class KnownClients {
 
   private record Known(MapVersion map, Map<Bytes, ClientKey> keys) {}
@@ -21,7 +21,7 @@ public final class KnownClients {
   private final Catalog catalog;
   private volatile Known known = new Known(new MapVersion(0, 0), Map.of());
 
-  /// Knows no key until it is refreshed.
+  /// Creates an empty cache, which `refresh` fills.
   public KnownClients(ClusterView view, Catalog catalog) {
     this.view = view;
     this.catalog = catalog;

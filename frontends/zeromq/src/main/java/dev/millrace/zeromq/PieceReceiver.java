@@ -7,8 +7,8 @@ import dev.millrace.wire.message.Message;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// Takes bytes from a client, by a `file_request` for each piece. It has exactly the announced
-/// length, or it fails. For one thread.
+/// A stream that receives data from a client by sending a `file_request` for each piece. It yields
+/// exactly the announced length, or fails. Not thread-safe.
 final class PieceReceiver extends BlockInput {
   private final Window window;
   private final Header.FileResponse file;

@@ -6,7 +6,7 @@ import dev.millrace.wire.message.Header;
 import dev.millrace.wire.message.Message;
 import java.io.IOException;
 
-/// Sends bytes to a client, a `file_response` for each piece. For one thread.
+/// A stream that sends data to a client, as one `file_response` per piece. Not thread-safe.
 final class PieceSender extends BlockOutput {
   private final Window window;
   private final Header.FileResponse file;
@@ -40,7 +40,7 @@ final class PieceSender extends BlockOutput {
     filledBytes = 0;
   }
 
-  /// Sends the rest, and waits until the client has taken all pieces.
+  /// Sends the remaining data, and waits until the client has acknowledged all pieces.
   void finish() throws IOException {
     if (filledBytes > 0) {
       send();

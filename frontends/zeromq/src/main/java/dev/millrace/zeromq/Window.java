@@ -13,8 +13,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// The pieces of one transfer that are under way, at most as many as its credit. Each fault of the
-/// client is an `IOException`. For one thread.
+/// The flow-control window of one transfer, which allows at most `credit` pieces in flight. Every
+/// client error is reported as an `IOException`. Not thread-safe.
 final class Window {
   /// How long a thread waits before it checks whether its task was cancelled.
   static final long CHECK_MILLIS = 100;
@@ -24,7 +24,7 @@ final class Window {
   private final Runnable check;
   private final Deque<Future<Message>> answers = new ArrayDeque<>();
 
-  /// @param check called while it waits; what it throws ends the wait
+  /// @param check called periodically while waiting, and may throw to end the wait
   Window(Connection connection, int credit, Runnable check) {
     this.connection = connection;
     this.credit = credit;
@@ -44,7 +44,7 @@ final class Window {
     answers.add(connection.ask(request));
   }
 
-  /// Waits for the answer to the oldest request, and returns its body.
+  /// Waits for the response to the oldest request, and returns its body.
   Bytes take(Header expected) throws IOException {
     Message answer = await(answers.remove());
     if (!answer.header().equals(expected)) {

@@ -22,7 +22,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Shows who can reach files and by what, ends such access, and withholds the means to give it.
+/// Shows who can access files and through which grant, revokes such access, and withholds
+/// capabilities such as making files public.
 public final class AccessCommand implements Command {
   @Override
   public void define(Syntax syntax) {

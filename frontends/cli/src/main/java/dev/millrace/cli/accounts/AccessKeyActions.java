@@ -20,11 +20,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The actions of `millrace users` for the access keys of S3.
+/// The actions of `millrace users` that manage S3 access keys.
 final class AccessKeyActions {
   private AccessKeyActions() {}
 
-  /// Prints the key as the variables that most S3 tools read.
+  /// Creates an access key, and prints it as the environment variables that most S3 tools read.
   static void create(String user, Arguments arguments, Session session) {
     var request =
         new CreateKey(
@@ -61,10 +61,10 @@ final class AccessKeyActions {
         () -> KeyLimit.parse(arguments.value("--only"), arguments.value("--rights")));
   }
 
-  /// A program that asks for the keys of one account takes each entry for a valid key, so its JSON
-  /// leaves the ended ones out.
+  /// Lists access keys. The JSON for a single account omits keys that a restore has revoked,
+  /// because programs that read it assume that every entry is valid.
   ///
-  /// @param user absent for all accounts
+  /// @param user the account, or empty for all accounts
   static void list(Optional<String> user, Session session) {
     AccessKeyOperations.AccessKeys found =
         user.isPresent()

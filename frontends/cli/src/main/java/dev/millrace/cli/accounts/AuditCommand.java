@@ -141,9 +141,10 @@ public final class AuditCommand implements Command {
                 entry.count() > 1 ? " (" + entry.count() + " times)" : ""));
   }
 
-  /// A number without a unit is not taken as an age: `2025` would mean the last half hour.
+  /// Parses a date, a timestamp or an age such as `2h` into epoch milliseconds. A number without a
+  /// unit is not treated as an age, because `2025` would then mean about half an hour ago.
   ///
-  /// @param laterDays is added to a date without a time
+  /// @param laterDays the number of days to add to a date that has no time
   private static long millis(String text, ZoneId zone, int laterDays) {
     if (text.matches("\\d{4}-\\d\\d-\\d\\d")) {
       return Timestamps.parse(text + "T00:00", zone)

@@ -16,11 +16,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Rights as people type and read them.
+/// Parses and formats the permissions and policies in the `users` and `groups` commands.
 final class GrantArguments {
   private GrantArguments() {}
 
-  /// Parses `ACTION NAME BUCKET[/PREFIX] [RIGHTS]`. Without rights, all are meant.
+  /// Parses `ACTION NAME BUCKET[/PREFIX] [RIGHTS]`. If `RIGHTS` is omitted, it defaults to all
+  /// permissions.
   static Rights parse(List<String> words) {
     ObjectName place = ObjectName.parse(words.get(2));
     String rights = words.size() > 3 ? words.get(3) : "all";

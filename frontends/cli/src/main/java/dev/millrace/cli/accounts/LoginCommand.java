@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Signs in at a server, to which all later commands of the home go.
+/// Signs in to a server. All later commands that use this home are sent to that server.
 public final class LoginCommand implements Command {
   @Override
   public void define(Syntax syntax) {
@@ -120,9 +120,10 @@ public final class LoginCommand implements Command {
     }
   }
 
-  /// Detects the address of a console page, which looks the same as a proxy's path prefix. Under a
-  /// wrong prefix, even a public route is unknown, and the server asks for a token. Release 0.2
-  /// lacks this route, so the answer may only explain a failure, not prevent a login.
+  /// Detects that the user gave the URL of a console page, whose path looks like a proxy's path
+  /// prefix. Under a wrong prefix, even a public route is unknown, and the server asks for a token.
+  /// Release 0.2 lacks the probed route, so the result may only be used to explain a failure, never
+  /// to prevent a login.
   private static boolean hasWrongPath(URI server, KnownServers known) {
     if (server.getPath().isEmpty()) {
       return false;
@@ -160,7 +161,8 @@ public final class LoginCommand implements Command {
           "standard input doesn't contain a token: create one in the console, or with 'millrace users token'");
     }
     BearerToken token = BearerToken.parse(text);
-    // Only the named server is asked, whatever an earlier login with this token has learned.
+    // Contact only the given server, not any gateways that an earlier login with this token
+    // discovered.
     var named = new Gateway(server, Optional.empty(), token, false, known.tls(server));
     try (Millrace remote = RemoteMillrace.of(named)) {
       return new Login(server, remote.call(AccountOperations.ME, Operation.NONE).name(), token);
@@ -175,8 +177,8 @@ public final class LoginCommand implements Command {
     }
   }
 
-  /// The fingerprint to remember. None for a certificate from a trusted authority, which may be
-  /// renewed.
+  /// Checks the server's certificate and returns the fingerprint to pin. A certificate from a
+  /// trusted authority isn't pinned, because it may be renewed.
   private static Optional<Fingerprint> accept(
       URI server, Optional<Fingerprint> expected, Optional<Fingerprint> known, Session session) {
     CertificateTrust.Seen seen = CertificateTrust.inspect(server);

@@ -30,7 +30,8 @@ import java.util.function.Supplier;
 final class LoginFlows {
   private static final Optional<String> LABEL = Optional.of("millrace login");
 
-  /// RFC 8628, 3.5.
+  /// How much the polling interval grows when the server asks the client to slow down (RFC 8628,
+  /// section 3.5).
   private static final int SLOW_DOWN_SECONDS = 5;
 
   private LoginFlows() {}
@@ -57,7 +58,7 @@ final class LoginFlows {
     }
   }
 
-  /// Signs in by the approval of a person in the server's console.
+  /// Signs in by having the user approve the login in the server's console.
   static Issued inBrowser(Millrace server, URI address, Session session) {
     PendingApproval pending;
     try {

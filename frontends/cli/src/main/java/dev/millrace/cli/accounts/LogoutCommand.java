@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/// Ends the home's login, here and at the server.
+/// Removes the home's saved login and revokes its session on the server.
 public final class LogoutCommand implements Command {
   @Override
   public void define(Syntax syntax) {
@@ -39,7 +39,7 @@ public final class LogoutCommand implements Command {
             + (session.access().runsNodes() ? "; commands use the home " + home + " again" : ""));
   }
 
-  /// The failure, if the session may still be valid.
+  /// Revokes the session on the server. Returns the failure if the session may still be valid.
   static Optional<MillraceException> endSession(Login login, Path home) {
     try (Millrace server = login.connect(home)) {
       var _ = server.call(AccountOperations.SIGN_OUT, Operation.NONE);

@@ -21,9 +21,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Runs `millrace import minio-users`. What fails is reported, and the rest goes on.
+/// Runs `millrace import minio-users`. An entry that fails is reported, and the import continues.
 public final class MinioUsersImport {
-  /// Other failures, such as a node that is down, would hit every entry.
+  /// The errors that affect only one entry. Any other failure, such as a node being down, would
+  /// affect every entry and so aborts the import.
   private static final Set<ErrorCode> OF_ONE_ENTRY =
       Set.of(
           ErrorCode.INVALID_ARGUMENT,

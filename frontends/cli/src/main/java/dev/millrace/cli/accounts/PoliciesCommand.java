@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 /// Lists and changes the policies for accounts and groups, and the dialect of a bucket.
 public final class PoliciesCommand implements Command {
 
-  /// The most bytes that are read of a policy file. The node's own limit is lower.
+  /// The maximum number of bytes read from a policy file. The node's own limit is lower.
   private static final int FILE_BYTES = 100 << 10;
 
   @Override

@@ -19,12 +19,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// Adds to the answer of a command that has taken access away what still gives some.
+/// Extends the output of a command that revoked access with the grants that still give access.
 record RemainingAccess(
     Session session, String heading, ListAccess request, Predicate<AccessEntry> matters) {
   private static final int SHOWN_ENTRIES = 20;
 
-  /// What gives these accounts one of the revoked rights, and the policies and ACLs there.
+  /// Selects the grants that still give these accounts one of the revoked permissions, and the
+  /// policies and ACLs at the same location.
   static RemainingAccess afterRevoking(Rights revoked, List<String> accounts, Session session) {
     return new RemainingAccess(
         session,
@@ -37,7 +38,7 @@ record RemainingAccess(
                     || !Collections.disjoint(entry.rights(), revoked.rights())));
   }
 
-  /// Policies and ACLs don't say who has set them, so these are all.
+  /// Selects all policies and ACLs, because they don't record who set them.
   static RemainingAccess afterRemoval(Session session) {
     return new RemainingAccess(
         session,
@@ -46,8 +47,9 @@ record RemainingAccess(
         entry -> entry.remainsAfter(List.of()));
   }
 
-  /// The change is made by now, so a failed search is only a remark. The command fails when a
-  /// policy of an account still gives what was revoked.
+  /// Prints the command's result and the remaining access. The change has already been made, so a
+  /// failed lookup is only a warning. The command fails if an account's policy still grants a
+  /// revoked permission.
   void answer(Map<String, ?> json, String text) {
     Map<String, Object> fields = new LinkedHashMap<>(json);
     List<String> lines = new ArrayList<>(List.of(text));

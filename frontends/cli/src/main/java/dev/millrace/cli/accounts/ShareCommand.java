@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Makes, lists and revokes share links.
+/// Creates, lists and revokes share links.
 public final class ShareCommand implements Command {
   @Override
   public void define(Syntax syntax) {

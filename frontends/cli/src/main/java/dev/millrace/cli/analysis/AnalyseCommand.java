@@ -49,9 +49,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Analyses recordings of patient monitors, each as a job of its own.
+/// Analyses patient-monitor recordings, running a separate job for each recording.
 public final class AnalyseCommand implements Command {
-  /// Jobs that are under way at once. A node refuses more than 4 MiB of templates.
+  /// The maximum number of jobs in flight. A node rejects jobs once their templates total more than
+  /// 4 MiB.
   private static final int MAX_JOBS = 48;
 
   private static final Duration POLL = Duration.ofMillis(500);
@@ -146,7 +147,8 @@ public final class AnalyseCommand implements Command {
     volunteered.ifPresent(work -> session.remark(work.describe()));
   }
 
-  /// The template of `--template`, `--answer` and `--no-cleaned`, in the form that the API takes.
+  /// Returns the template described by `--template`, `--answer` and `--no-cleaned`, in the form
+  /// that the API expects.
   public static String templateArgument(
       Arguments arguments, Session session, Optional<String> present) {
     return TemplateJson.argument(
@@ -158,8 +160,9 @@ public final class AnalyseCommand implements Command {
     return arguments.flag("--no-cleaned") ? given.answer("algorithm.cleaned", "false") : given;
   }
 
-  /// Reports the questions. A table without a clock may be no recording at all, so among other
-  /// files it holds nothing up, and fails alone with its question.
+  /// Reports the questions that must be answered before the recordings can be read. A table without
+  /// a time column may not be a recording at all. If several files were given and that is the only
+  /// question, the command proceeds, and only that file fails.
   private static void ask(List<Recordings.Found> recordings, Template template, Session session) {
     boolean alone = recordings.size() == 1;
     Map<Recordings.Found, List<Doubt>> doubts = new LinkedHashMap<>();
@@ -175,7 +178,8 @@ public final class AnalyseCommand implements Command {
     }
   }
 
-  /// Stores the local files of a recording, unless they are stored already.
+  /// Uploads a recording's local files, unless they are already stored, and returns the job's
+  /// inputs.
   private static List<Input> inputs(Recordings.Found recording, Session session) {
     List<Input> inputs = new ArrayList<>();
     for (Source file : recording.files()) {
@@ -191,7 +195,7 @@ public final class AnalyseCommand implements Command {
   private void finishOldest(AnalysisFolder folder, Session session) {
     Started oldest = running.getFirst();
     Jobs jobs = session.jobs();
-    // A caller who waits is carried through an election, and one who asks for the progress is not.
+    // `await` survives a leader election, whereas a plain progress request would fail.
     JobProgress progress = jobs.await(oldest.job(), 0, Duration.ZERO);
     while (!progress.job().state().ended()) {
       session.stop().check();

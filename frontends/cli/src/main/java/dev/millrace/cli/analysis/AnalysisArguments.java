@@ -58,7 +58,8 @@ final class AnalysisArguments {
             "--answer");
   }
 
-  /// Returns the template of the options, or `usual` when they name none.
+  /// Returns the template selected by `--template`, or `usual` if there is none, with the
+  /// `--answer` options applied.
   static Template template(Arguments arguments, Session session, Template usual) {
     return withEnvironment(
         answered(
@@ -73,7 +74,8 @@ final class AnalysisArguments {
         session);
   }
 
-  /// Replaces the short name of one of the caller's environments with that of its stored file.
+  /// Expands the short name of one of the caller's environments in the template to the full name of
+  /// its stored file.
   static Template withEnvironment(Template template, Session session) {
     return template
         .algorithm()
@@ -127,7 +129,8 @@ final class AnalysisArguments {
         : LocalSource.of(session.path(word));
   }
 
-  /// The recordings that files and folders have. At least one. Files that are left out are named.
+  /// Finds the recordings in the given files and folders, and prints the files that are skipped.
+  /// Fails if there is no recording.
   static Recordings recordings(List<String> words, Session session) {
     var recordings = new Recordings();
     for (String word : session.terminal().paths().expand(words)) {
@@ -192,9 +195,10 @@ final class AnalysisArguments {
     return new Recording(file, file::sibling);
   }
 
-  /// Reports the doubts of a recording.
+  /// Reports the open questions about how to read a recording.
   ///
-  /// @param alone whether the command has no other recording. Otherwise the answers name the file
+  /// @param alone whether this is the command's only recording. If not, the suggested answers
+  ///   include the file name
   static void report(
       Recordings.Found recording, List<Doubt> doubts, boolean alone, Session session) {
     String file =
@@ -207,7 +211,8 @@ final class AnalysisArguments {
     }
   }
 
-  /// Refuses an answer for files that the command does not have, which is usually a typing error.
+  /// Rejects a `FILE:SETTING=VALUE` answer that matches none of the recordings, which is usually a
+  /// typo.
   static void checkAnswers(Arguments arguments, List<Recordings.Found> recordings) {
     for (String answer : arguments.values("--answer")) {
       Matcher parts = ANSWER.matcher(answer);

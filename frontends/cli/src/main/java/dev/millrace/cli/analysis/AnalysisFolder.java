@@ -39,10 +39,10 @@ import java.util.function.IntFunction;
 
 /// The folder to which `analyse` writes.
 sealed interface AnalysisFolder {
-  /// Starts the job of a recording.
+  /// Starts the job that analyses a recording.
   JobId start(String name, List<Input> inputs, Template template, VolunteerUse volunteers);
 
-  /// Completes the folder of a recording whose job has succeeded.
+  /// Collects the results of a successful job into the recording's folder, and returns its report.
   Report receive(String name, JobId job);
 
   /// Writes a file beside the folders of the recordings.
@@ -63,7 +63,7 @@ sealed interface AnalysisFolder {
     return new Stored(session.millrace(), name.bucket(), name.asFolder().path());
   }
 
-  /// The jobs publish to it themselves.
+  /// A folder in the store. The jobs publish their results directly to it.
   record Stored(Millrace millrace, BucketName bucket, String prefix) implements AnalysisFolder {
     @Override
     public JobId start(
@@ -93,9 +93,9 @@ sealed interface AnalysisFolder {
     }
   }
 
-  /// The jobs' answers are downloaded to it.
+  /// A local folder, to which the jobs' results are downloaded.
   record Local(Session session, Path folder) implements AnalysisFolder {
-    /// The files of an earlier result that a later one may lack.
+    /// Output files that not every result has. Leftovers from an earlier result are removed.
     private static final List<String> OPTIONAL =
         List.of(
             "cleaned.csv",

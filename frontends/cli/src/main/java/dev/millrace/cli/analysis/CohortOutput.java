@@ -21,7 +21,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The `cohort.csv` of one command. Not thread-safe.
+/// Collects the summaries of one `analyse` command's recordings and writes `cohort.csv`. Not
+/// thread-safe.
 final class CohortOutput {
   private final Map<String, RecordingSummary> summaries = new HashMap<>();
   private final Map<String, String> failures = new HashMap<>();
@@ -42,7 +43,8 @@ final class CohortOutput {
     failures.put(name, failure);
   }
 
-  /// The outcome of a recording that is done, with its first reason, unless nothing stands out.
+  /// Returns the outcome of a completed recording and the first reason for it, or empty if nothing
+  /// needs attention.
   Optional<String> outcome(String name) {
     return Stream.ofNullable(summaries.get(name))
         .filter(summary -> summary.failure().isEmpty())

@@ -36,7 +36,8 @@ record LocalSource(Path path, long sizeBytes) implements Source {
     return String.valueOf(path.getFileName());
   }
 
-  /// Another file of the same folder. A header can't name a file elsewhere.
+  /// Finds another file in the same folder. A header file isn't allowed to refer to files
+  /// elsewhere.
   Optional<Source> sibling(String name) {
     return name.matches("[^/\\x00]+")
             && Platform.of(path).nameProblem(name).isEmpty()

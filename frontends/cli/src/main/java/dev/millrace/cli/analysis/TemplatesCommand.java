@@ -61,7 +61,8 @@ public final class TemplatesCommand implements Command {
     }
   }
 
-  /// With doubts, the template is printed without their settings, and the status is 1.
+  /// Prints a proposed template. If questions remain, their settings are omitted and the exit
+  /// status is 1.
   private static void propose(Arguments arguments, Session session) {
     Template given = AnalysisArguments.template(arguments, session, BuiltIn.STANDARD);
     Recordings.Found recording =

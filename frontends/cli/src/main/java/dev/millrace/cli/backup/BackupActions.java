@@ -62,7 +62,8 @@ final class BackupActions {
     return session.millrace();
   }
 
-  /// Opening a home without a store would make one, and a restore needs it empty.
+  /// Fails if the home has no store. Opening such a home would create a store, but a restore needs
+  /// the home to be empty.
   private void requireStore() {
     if (!Files.exists(session.home().resolve("catalog"))
         && !session.access().leadsToCluster(session.home())) {
@@ -112,7 +113,8 @@ final class BackupActions {
                 session.home());
   }
 
-  /// A flag that is not given is left out of a request, so that a node of 0.3.0 takes it.
+  /// Returns empty instead of false for an absent flag, so that the field is omitted and a 0.3.0
+  /// node accepts the request.
   private Optional<Boolean> given(String flag) {
     return arguments.flag(flag) ? Optional.of(true) : Optional.empty();
   }
@@ -175,7 +177,7 @@ final class BackupActions {
             .formatted(Printable.of(target())));
   }
 
-  /// The snapshot that the options choose; absent for the newest.
+  /// Returns the snapshot selected by `--snapshot` or `--at`, or empty for the newest.
   private Optional<String> snapshot(Supplier<SnapshotList> all) {
     if (arguments.flag("--at") && arguments.flag("--snapshot")) {
       throw new UsageException("--at and --snapshot can't be combined: use only one of them");
@@ -190,7 +192,8 @@ final class BackupActions {
     long millis = Timestamps.parse(text, session.zone()).toEpochMilli();
     SnapshotList found = all.get();
     found.failures().forEach(session::remark);
-    // Listings show whole seconds, and such a time means the snapshot that is shown with it.
+    // Listings show whole seconds, so a time copied from a listing must select the snapshot shown
+    // with it.
     Optional<String> id =
         found.snapshots().stream()
             .filter(it -> it.createdMillis() <= (millis % 1000 == 0 ? millis + 999 : millis))
@@ -205,7 +208,9 @@ final class BackupActions {
     return id;
   }
 
-  /// Only the store knows which snapshots have vanished, but its masters may not see the target.
+  /// Lists the target's snapshots. The store is asked first, because only it knows which snapshots
+  /// have vanished. Its masters may be unable to reach the target, in which case this process reads
+  /// the target itself.
   private SnapshotList snapshots(BackupReader reader) {
     if (!hasKey()) {
       try {
@@ -217,7 +222,8 @@ final class BackupActions {
     return reader.snapshots();
   }
 
-  /// Reads a snapshot in this process, and lets the store record the damage that this meets.
+  /// Reads a snapshot in this process, and warns if that reveals damage. Unless a recovery key was
+  /// given, it then starts a verification so that the store records the damage.
   private void readFiles(BiConsumer<BackupReader, Optional<String>> work) {
     BackupReader reader = reader();
     try {
@@ -321,7 +327,7 @@ final class BackupActions {
     }
   }
 
-  /// A target that fails does not keep the others from their turn.
+  /// Runs an action on each selected target. A failure on one target doesn't stop the others.
   void onEachTarget(BackupAction action) {
     Map<String, BackupReport> reports = new LinkedHashMap<>();
     for (String target : targets()) {

@@ -7,7 +7,7 @@ import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.client.operation.BackupOperations.BackupAction;
 
-/// Sets up, makes, checks and restores backups of the whole store.
+/// Sets up, creates, verifies and restores backups of the whole store.
 public final class BackupCommand implements Command {
 
   @Override

@@ -112,7 +112,7 @@ final class BackupDownload {
     }
   }
 
-  /// The folder is made with its first file.
+  /// Returns the output folder, which is created when the first file is written.
   private KeyFolder folder() {
     if (folder == null) {
       folder = new KeyFolder(session.path(output));

@@ -34,7 +34,7 @@ public final class BackupText {
 
   private BackupText() {}
 
-  /// The age of the last good backup, for a person.
+  /// Returns a human-readable line with the age of the last good backup.
   public static String summary(BackupStatus status, Session session) {
     return "backup: "
         + (status.targets().isEmpty()

@@ -15,14 +15,16 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.ToLongFunction;
 
-/// The words and the answer of `backup get … -o mr://…`.
+/// Builds the request and prints the result of `backup get … -o mr://…`, which restores files
+/// directly into the store.
 final class StoreDestination {
   private static final List<String> OPTIONS =
       List.of("--versions", "--conflicts", "--replace", "--dry-run");
 
   private StoreDestination() {}
 
-  /// Whether `-o` names a place in the store. Refuses the options that need one otherwise.
+  /// Returns whether `-o` is a location in the store. If it isn't, rejects the options that require
+  /// one.
   static boolean isNamed(Arguments arguments) {
     String output = arguments.value("--output").orElse("");
     if (output.startsWith(ObjectName.SCHEME)) {

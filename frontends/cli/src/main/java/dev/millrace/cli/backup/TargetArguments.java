@@ -42,7 +42,7 @@ public final class TargetArguments {
 
   private TargetArguments() {}
 
-  /// The address under which a store knows the target.
+  /// Converts the typed target to the normalised address by which the store identifies it.
   public static String address(String word, Session session) {
     Syntax.requireText("TARGET", word);
     if (word.isBlank()) {
@@ -70,7 +70,7 @@ public final class TargetArguments {
         : session.path(word).toAbsolutePath().normalize().toString();
   }
 
-  /// The variables that lead to an S3 server. A folder needs none.
+  /// Returns the environment variables needed to connect to an S3 target. A folder needs none.
   static Map<String, String> variables(String address, Session session) {
     Map<String, String> found = new HashMap<>();
     if (!address.startsWith("/")) {
@@ -81,7 +81,8 @@ public final class TargetArguments {
     return found;
   }
 
-  /// Returns the variables that lead to a target, with the time of `--as-of` if that is given.
+  /// Returns the variables needed to connect to a target, plus the time given with `--as-of`, if
+  /// any.
   static Map<String, String> variables(String address, Optional<String> asOf, Session session) {
     Map<String, String> found = variables(address, session);
     if (asOf.isPresent()) {
@@ -94,8 +95,8 @@ public final class TargetArguments {
     return found;
   }
 
-  /// The key that a person types, or that standard input has. That may also be all that `init`
-  /// printed, in UTF-8 or UTF-16.
+  /// Prompts for the recovery key, or reads it from standard input. The input may also be the
+  /// entire output of `backup init`, in UTF-8 or UTF-16.
   static String recoveryKey(Session session) {
     java.io.Console console = session.console();
     if (console != null) {

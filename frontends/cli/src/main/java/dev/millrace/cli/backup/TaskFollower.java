@@ -14,8 +14,8 @@ import dev.millrace.client.operation.BackupOperations.StartBackupTask;
 import dev.millrace.client.operation.Operation;
 import java.time.Duration;
 
-/// Starts a task at the store, and waits for its end. The task outlives a gateway or a master that
-/// fails, so the wait does too. Ctrl-C cancels the task.
+/// Starts a backup task in the store and waits for it to finish. The task survives the failure of a
+/// gateway or master, so polling is retried through such outages. Ctrl-C cancels the task.
 final class TaskFollower {
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -78,7 +78,8 @@ final class TaskFollower {
             () -> call(BackupOperations.TASK, id));
   }
 
-  /// A rotation of the key replaces the token of a cluster, which a new connection reads again.
+  /// Calls an operation, reconnecting if the token is rejected. A key rotation replaces the
+  /// cluster's token, and a new connection reads the new one.
   private <Q extends Record, A extends Record> A call(Operation<Q, A> operation, Q request) {
     if (!tokenReplaced) {
       try {

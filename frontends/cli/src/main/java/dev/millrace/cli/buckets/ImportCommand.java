@@ -127,7 +127,7 @@ public final class ImportCommand implements Command {
         try {
           producer.accept((work, sizeBytes) -> parallel.start(sizeBytes, work));
         } finally {
-          // The failure of a transfer also stops the listing, and is the one to report.
+          // A failed transfer also aborts the listing. The transfer's failure is the one to report.
           parallel.finish();
         }
       }

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /// Counts and shows what an import does. Thread-safe.
 final class ImportReport implements ImportListener, AutoCloseable {
-  /// No import carries these over, or asks whether a bucket has them.
+  /// Things that an import never copies. It doesn't check whether a bucket has them either.
   private static final List<String> NEVER_CARRIED_OVER =
       List.of(
           "checksums",

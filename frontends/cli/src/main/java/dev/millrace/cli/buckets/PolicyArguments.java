@@ -22,8 +22,10 @@ public final class PolicyArguments {
 
   private PolicyArguments() {}
 
-  /// @throws MillraceException PRECONDITION_FAILED for more copies than failure domains, without
-  ///   `--force`
+  /// Parses a storage policy.
+  ///
+  /// @throws MillraceException PRECONDITION_FAILED if the policy needs more copies than there are
+  ///   failure domains and `--force` isn't given
   static StoragePolicy read(String text, Arguments arguments, Session session) {
     StoragePolicy policy = UsageException.parsing(() -> StoragePolicy.parse(text));
     if (policy instanceof StoragePolicy.Replicated(int copies) && !arguments.flag("--force")) {
@@ -38,7 +40,8 @@ public final class PolicyArguments {
     return policy;
   }
 
-  /// Says what a bucket's policy costs and survives, and what else the machines allow.
+  /// Prints the storage overhead and fault tolerance of a bucket's policy, with advice for the
+  /// current number of machines.
   static void explain(Bucket bucket, Session session, int machines) {
     StoragePolicy policy = bucket.policy();
     Optional<String> more =
@@ -50,12 +53,13 @@ public final class PolicyArguments {
             .formatted(bucket.name(), describe(policy), more.map(text -> "; " + text).orElse("")));
   }
 
-  /// The machines that keep data; 0 outside a cluster, and for a caller who may not know.
+  /// Returns the number of failure domains that store data, or 0 outside a cluster or if the caller
+  /// isn't allowed to see it.
   static int machines(Session session) {
     try {
       return session.cluster().status().map(ClusterStatus::domains).orElse(0L).intValue();
     } catch (MillraceException _) {
-      return 0; // Advice is no reason to fail.
+      return 0; // The number is only used for advice, so the command shouldn't fail.
     }
   }
 
@@ -70,7 +74,7 @@ public final class PolicyArguments {
           .filter(bucket -> bucket.policy() instanceof StoragePolicy.Erasure)
           .toList();
     } catch (MillraceException _) {
-      return List.of(); // Advice is no reason to fail.
+      return List.of(); // The list is only used for advice, so the command shouldn't fail.
     }
   }
 }

@@ -12,7 +12,7 @@ import dev.millrace.model.StoragePolicy;
 import java.util.List;
 import java.util.Optional;
 
-/// Shows and changes how many copies a bucket keeps.
+/// Shows or changes a bucket's storage policy (replication or erasure coding).
 public final class PolicyCommand implements Command {
   private static final String ALWAYS = "always";
   private static final String IF_POSSIBLE = "if-possible";

@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Says how long a version stays, and why.
+/// Explains when a file version expires, and why.
 public final class WhyCommand implements Command {
   @Override
   public void define(Syntax syntax) {

@@ -10,7 +10,7 @@ import dev.millrace.model.cluster.BalancerStatus;
 import dev.millrace.model.cluster.BalancerStatus.Post;
 import java.util.Optional;
 
-/// Shows the primary and the auxiliary balancer.
+/// Shows the primary and standby (auxiliary) balancers, which schedule jobs.
 public final class BalancersCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {

@@ -14,8 +14,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Restores a lost catalog from its copies or from the chunks, or puts back the one that was
-/// replaced. No node may run at the same time.
+/// Restores a lost catalog from its copies, rebuilds it from the chunks, or undoes either. The
+/// home's node must be stopped.
 public final class CatalogRepairCommand implements Command {
   @Override
   public void define(Syntax syntax) {

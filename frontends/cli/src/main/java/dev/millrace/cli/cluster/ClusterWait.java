@@ -14,9 +14,11 @@ final class ClusterWait {
 
   private ClusterWait() {}
 
-  /// @param missing what has not happened yet; empty when the wait is over
-  /// @return the state in which nothing was missing
-  /// @throws MillraceException CANCELLED
+  /// Polls the cluster's status until a condition holds.
+  ///
+  /// @param missing describes what is still awaited, or returns empty when the wait is over
+  /// @return the status that ended the wait
+  /// @throws MillraceException CANCELLED if the command is interrupted
   static ClusterStatus until(Session session, Function<ClusterStatus, Optional<String>> missing) {
     Clock clock = Clock.system();
     String told = "";

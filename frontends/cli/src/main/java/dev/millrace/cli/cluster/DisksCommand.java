@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Lists disks, adds new ones, and gives up absent ones.
+/// Lists disks, adds new ones and removes missing ones.
 public final class DisksCommand implements Command {
   @Override
   public void define(Syntax syntax) {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Lists the background duties of all nodes.
+/// Lists the background tasks (duties) of all nodes.
 public final class DutiesCommand implements Command {
 
   @Override

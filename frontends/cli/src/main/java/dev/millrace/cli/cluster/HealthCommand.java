@@ -27,7 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Shows the redundancy ledger and what needs a person. It fails unless all is well.
+/// Shows the redundancy ledger and the problems that need attention. The command fails unless the
+/// store is healthy.
 public final class HealthCommand implements Command {
   @Override
   public void define(Syntax syntax) {
@@ -69,8 +70,8 @@ public final class HealthCommand implements Command {
     out.line(report.healthy() ? "healthy" : "not healthy");
   }
 
-  /// Asks for the state of the backups. Returns empty when the call fails, as at a release without
-  /// backups.
+  /// Returns the backup status, or empty if the call fails, for example because the node's release
+  /// has no backups.
   private static Optional<BackupStatus> backup(Session session) {
     try {
       return Optional.of(session.call(BackupOperations.STATUS));
@@ -88,7 +89,8 @@ public final class HealthCommand implements Command {
     }
   }
 
-  /// Says what the erasure codes in use cost and survive, or suggests one.
+  /// Prints the overhead and fault tolerance of the erasure codes in use, or suggests a code if
+  /// none is used.
   private static void policies(Session session, int machines) {
     List<StoragePolicy> used =
         PolicyArguments.striped(session).stream().map(Bucket::policy).distinct().toList();

@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Lists all versions that can't be read, for `health --lost`. It fails when there is one, and when
-/// the ledger is still counting.
+/// Lists all unreadable versions for `health --lost`. The command fails if any version is lost or
+/// the ledger is still being counted.
 final class LostVersions {
   private LostVersions() {}
 

@@ -55,7 +55,8 @@ public final class RemoveNodeCommand implements Command {
     }
   }
 
-  /// A node that has just fallen silent is lost in a few seconds, or is heard again.
+  /// Waits while the node is suspect. Within a few seconds, it either is marked as lost or responds
+  /// again.
   private static void awaitVerdict(Member member, Session session) {
     ClusterWait.until(
         session,

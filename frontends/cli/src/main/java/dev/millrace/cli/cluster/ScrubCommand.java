@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Verifies all stored data. It fails when damage is left, a version is lost, the count of the lost
-/// versions is not final, or a node could not be scrubbed.
+/// Verifies all stored data. The command fails if damage remains, a version is lost, lost versions
+/// are still being counted, or a node could not be scrubbed.
 public final class ScrubCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {
@@ -63,14 +63,15 @@ public final class ScrubCommand implements Command {
     HealthCommand.print(problems, MachineNames.of(List.of()), session.out());
   }
 
-  /// A scrub reads only the chunks that are there. The ledger knows those that should be.
+  /// Fetches the redundancy ledger. A scrub only reads the chunks that exist, whereas the ledger
+  /// also reveals missing ones.
   ///
-  /// @return absent when the node is of a release that can't be asked
+  /// @return empty if the node's release doesn't support the request
   private static Optional<LedgerReport> ledger(Session session) {
     return Failures.emptyOn(ErrorCode.UNSUPPORTED, () -> session.millrace().admin().ledger(true));
   }
 
-  /// The first damage of each file, with the number of the others.
+  /// Returns one line per damaged file, with its first error and the number of further errors.
   private static List<String> byFile(List<String> damaged) {
     Map<String, List<String>> files = new LinkedHashMap<>();
     for (String line : damaged) {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Makes, lists and revokes the tokens with which nodes join a cluster.
+/// Creates, lists and revokes the tokens with which nodes join a cluster.
 public final class TokenCommand implements Command {
   private static final String ROLES = "storage,gateway,balancer,worker";
   private static final int MAX_USES = 999_999_999;

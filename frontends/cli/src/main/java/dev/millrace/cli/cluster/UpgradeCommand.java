@@ -6,7 +6,7 @@ import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import java.util.Map;
 
-/// Ends a rolling upgrade.
+/// Finishes a rolling upgrade by switching to the new data format.
 public final class UpgradeCommand implements Command {
   @Override
   public void define(Syntax syntax) {

@@ -4,10 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// The actions of a command, such as `ls` and `add NAME`. [Syntax#actions] describes their usages.
+/// The actions (subcommands) of a command, such as `ls` and `add NAME`. [Syntax#actions] describes
+/// the format of the usage strings.
 ///
-/// A command runs its action with a `switch`. A table of lambdas would slow its start, because the
-/// JVM makes a class for each.
+/// Commands dispatch on the action with a `switch`. A table of lambdas would slow startup, because
+/// the JVM generates a class for each lambda.
 record Actions(String command, List<String> usages) {
   /// Checks the words and options of a command line, and returns the name of its action.
   String choose(Arguments arguments) {
@@ -31,8 +32,8 @@ record Actions(String command, List<String> usages) {
     return action;
   }
 
-  /// The given options that [#choose] accepts, although the action does not use them. Scripts may
-  /// pass them, so they get a warning and no refusal.
+  /// Returns the given options that [#choose] accepts but the action doesn't use. Scripts may pass
+  /// them, so they cause a warning rather than an error.
   List<String> ignored(Arguments arguments, List<String> given) {
     if (given.isEmpty()) {
       return List.of();

@@ -33,8 +33,8 @@ public final class Arguments {
     this.moreValues = moreValues;
   }
 
-  /// Returns the typed arguments, followed by further options. Only their long names find these
-  /// options.
+  /// Returns the typed arguments plus additional options, which can only be looked up by their long
+  /// names.
   public Arguments with(Set<String> flags, Map<String, List<String>> values) {
     return new Arguments(parsed, actions, flags, values);
   }
@@ -88,9 +88,9 @@ public final class Arguments {
     return index < words().size() ? Optional.of(word(index)) : Optional.empty();
   }
 
-  /// Refuses the first of these options that is given.
+  /// Throws a usage error if any of these options is given.
   ///
-  /// @param message has `%s` in the place of the option
+  /// @param message the error message, in which `%s` is replaced by the first such option
   public void refuse(List<String> options, String message) {
     for (String option : options) {
       if (flag(option)) {
@@ -145,9 +145,9 @@ public final class Arguments {
     return duration;
   }
 
-  /// Reads the time after which something ends. It must have a unit, because `30` would be seconds.
+  /// Reads a lifetime. A unit is required, because a bare `30` would mean seconds.
   ///
-  /// @param endless the word for no end, which gives 0
+  /// @param endless the word that means no expiry, for which 0 is returned
   public Optional<Long> lifetimeMillis(String option, String endless) {
     String examples = "30d, 12h or 10min, or '" + endless + "'";
     Optional<String> text =
@@ -157,7 +157,7 @@ public final class Arguments {
         : duration(option, examples).map(Duration::toMillis);
   }
 
-  /// Reads a point in time. One without an offset is in the zone of the session.
+  /// Reads a timestamp. A timestamp without an offset is interpreted in the session's time zone.
   public Optional<Instant> time(String option, Session session) {
     return value(option).map(text -> Timestamps.parse(text, session.zone()));
   }

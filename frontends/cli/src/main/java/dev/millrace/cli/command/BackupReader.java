@@ -14,15 +14,17 @@ import java.util.function.Consumer;
 /// Reads a backup in this process, without a store. All failures are `MillraceException`.
 public interface BackupReader {
 
-  /// Gets the progress of long work from any thread, and throws to stop it.
+  /// Receives the progress of a long operation, on any thread. It can throw to cancel the
+  /// operation.
   interface ProgressListener {
     /// Reports progress. `totalBytes` is 0 while it is not known.
     void at(long doneBytes, long totalBytes);
   }
 
-  /// A file of a snapshot.
+  /// A file in a snapshot.
   ///
-  /// @param content writes its verified bytes, and reports the sink's failure as unchecked
+  /// @param content writes the file's verified bytes to a stream, and throws an unchecked exception
+  ///   if the stream fails
   record SavedFile(ObjectInfo version, Consumer<OutputStream> content) {
     public ObjectKey key() {
       return version.key();
@@ -39,21 +41,24 @@ public interface BackupReader {
 
   SnapshotList snapshots();
 
-  /// The share of the data, in percent, that the store must verify to learn of the damage that
-  /// [#files] has met. It is 0 when the target has a note of it, and absent without new damage.
+  /// Returns the percentage of the data that the store must verify to discover the damage that
+  /// [#files] encountered. The result is 0 if the damage has been noted in the target, and empty if
+  /// there is no new damage.
   Optional<Integer> percentToVerify();
 
   BackupReport verify(int percent, ProgressListener listener);
 
-  /// Gives the files whose keys begin with the name's path, and returns the id of the snapshot.
+  /// Passes each file whose key starts with the name's path to `action`, and returns the snapshot's
+  /// ID.
   ///
-  /// @param snapshot absent for the newest
+  /// @param snapshot the snapshot to read, or empty for the newest
   String files(
       Optional<String> snapshot, ObjectName name, StopSignal stop, Consumer<SavedFile> action);
 
-  /// Makes a store in an empty home.
+  /// Restores the store into an empty home.
   ///
-  /// @param cluster whether the files wait in the backup until the home has founded a cluster
+  /// @param cluster whether to restore only the catalog, leaving the files in the backup until the
+  ///   home has started a cluster
   BackupReport restore(
       Optional<String> snapshot,
       Path home,

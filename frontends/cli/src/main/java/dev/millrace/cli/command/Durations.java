@@ -30,7 +30,7 @@ public final class Durations {
         });
   }
 
-  /// What [#parse] reads, in the largest unit that divides it.
+  /// Formats a duration as [#parse] reads it, using the largest unit that divides it evenly.
   public static String text(long millis) {
     for (String unit : List.of("d", "h", "min", "s")) {
       long unitMillis = parse("1" + unit).orElseThrow().toMillis();

@@ -23,23 +23,23 @@ import java.util.function.Function;
 
 /// Gives the command line access to a node. All failures are `MillraceException`.
 public interface NodeAccess {
-  /// The node of a home. This is the running node, or one that is opened in this process until it
-  /// is closed. Creates the home when it is missing. Fails with HOME_IN_USE, HOME_VERSION,
-  /// KEY_MISSING or KEY_WRONG.
+  /// Connects to the home's running node, or opens the node in this process until the result is
+  /// closed. Creates the home if it is missing. Fails with HOME_IN_USE, HOME_VERSION, KEY_MISSING
+  /// or KEY_WRONG.
   Millrace open(Path home, LockTimeout waiting);
 
-  /// Makes a call about the disks or the sandbox of a cluster's node, which may have no API.
+  /// Makes a disk or sandbox call to the home's own cluster node, which may not serve the API.
   ///
-  /// @return empty when the home is not that of such a node. No call was made then
+  /// @return empty, without making the call, if the home doesn't belong to a cluster node
   <T> Optional<T> atMember(Path home, Function<Admin, T> call);
 
-  /// Creates the folder of a home that is to get a login. Fails with PRECONDITION_FAILED when the
-  /// login would hide data or a node.
+  /// Creates the home's folder before a login is saved in it. Fails with PRECONDITION_FAILED if the
+  /// login would hide the home's data or node.
   default void prepareLogin(Path home, LockTimeout waiting) {}
 
-  /// Renews from time to time what a home without a node knows of its cluster. Never fails.
+  /// Occasionally refreshes the cluster information cached in a home that has no node. Never fails.
   ///
-  /// @param open the node of this home, which has just answered
+  /// @param open the home's connection, which has just returned a response
   default void refresh(Path home, Millrace open) {}
 
   /// Whether this installation can run a node. The portable client can only connect to one.
@@ -47,7 +47,7 @@ public interface NodeAccess {
     return true;
   }
 
-  /// The failure for something that the portable client leaves out.
+  /// Returns the error for a feature that the portable client doesn't include.
   static MillraceException needsNode(String what) {
     return new MillraceException(
         ErrorCode.UNSUPPORTED,
@@ -58,7 +58,7 @@ public interface NodeAccess {
   /// Returns a reader that gets shared files from storage nodes.
   LinkPlan.Reader linkReader();
 
-  /// Runs nodes as processes of their own.
+  /// Returns the interface for running nodes as separate processes.
   Supervision supervision();
 
   /// The programs that every node has. Needs no home.
@@ -70,7 +70,7 @@ public interface NodeAccess {
   /// Whether the commands of a home go to a cluster, whose other nodes may have further programs.
   boolean leadsToCluster(Path home);
 
-  /// Whether [#open] would connect to a server, instead of opening the home in this process.
+  /// Whether [#open] would connect to a server instead of opening the home in this process.
   default boolean hasServer(Path home) {
     return leadsToCluster(home);
   }
@@ -81,14 +81,14 @@ public interface NodeAccess {
   /// @return the exit status
   int up(UpRequest request, LockTimeout waiting, Terminal terminal);
 
-  /// Lends this PC to a cluster until the terminal's interrupts ask it to stop. Needs no home.
+  /// Runs this PC as a volunteer for a cluster until the terminal is interrupted. Needs no home.
   ///
-  /// @param owner gets a line whenever the PC does something else
+  /// @param owner receives a message for the PC's owner whenever the volunteer's activity changes
   void volunteer(VolunteerRequest request, Consumer<String> owner, Terminal terminal);
 
-  /// How to lend a PC.
+  /// The settings for running this PC as a volunteer.
   ///
-  /// @param controlGroup whether to try to make one
+  /// @param controlGroup whether to try to create a cgroup
   record VolunteerRequest(
       ClientSocket.Address gateway, String token, VolunteerLimits limits, boolean controlGroup) {
     /// Leaves the token out: it is a secret.
@@ -100,9 +100,9 @@ public interface NodeAccess {
 
   /// How long a command waits for a home that another process has open.
   ///
-  /// @param limit after this time: HOME_IN_USE; zero for no waiting
-  /// @param told gets a message about the other process when the wait takes longer than a moment
-  /// @param stop ends the wait; CANCELLED
+  /// @param limit how long to wait before failing with HOME_IN_USE, or zero not to wait
+  /// @param told receives a message about the other process if the wait takes longer than a moment
+  /// @param stop aborts the wait with CANCELLED
   record LockTimeout(Duration limit, Consumer<String> told, StopSignal stop) {
     /// No waiting.
     public static LockTimeout none() {
@@ -119,12 +119,13 @@ public interface NodeAccess {
     }
   }
 
-  /// How a home becomes a part of a cluster. A home that is one already starts as what it is.
+  /// How a home becomes part of a cluster. A home that already belongs to a cluster starts as the
+  /// member that it is.
   ///
-  /// @param found whether it becomes the first node of a new cluster
-  /// @param token with which it joins a cluster
-  /// @param roles empty for all that it may have
-  /// @param labels added to those that it has
+  /// @param found whether the node becomes the first node of a new cluster
+  /// @param token the join token for an existing cluster
+  /// @param roles the node's roles, or empty for all permitted roles
+  /// @param labels labels to add to the node's existing ones
   record ClusterOptions(
       boolean found, Optional<String> token, Set<Role> roles, Map<String, String> labels) {
     /// The options of a plain `millrace up`.
@@ -150,10 +151,11 @@ public interface NodeAccess {
   /// @param upTo restores the state at this moment; absent for the newest state
   CatalogReport restoreCatalog(Path home, Optional<Instant> upTo, LockTimeout waiting);
 
-  /// Restores the catalog of a cluster from its copies, at the home of a master. The other nodes
-  /// must run. Fails with PRECONDITION_FAILED when a master still has a catalog.
+  /// Restores a cluster's catalog from its copies into a master's home. The other nodes must be
+  /// running. Fails with PRECONDITION_FAILED if a master still has a catalog.
   ///
-  /// @param forced whether to go on without nodes that do not answer. Otherwise this is UNAVAILABLE
+  /// @param forced whether to continue without nodes that don't respond, instead of failing with
+  ///   UNAVAILABLE
   CatalogReport restoreCluster(
       Path home, Optional<Instant> upTo, boolean forced, LockTimeout waiting);
 
@@ -170,15 +172,16 @@ public interface NodeAccess {
   /// @param replaced the name of its folder; absent for the one that was replaced last
   CatalogReport undoCatalog(Path home, Optional<String> replaced, LockTimeout waiting);
 
-  /// Makes this home's master the only voter of its cluster; no node may run. HOME_IN_USE;
-  /// PRECONDITION_FAILED when the home is not a master's, or the cluster has a leader.
+  /// Makes this home's master the only voter of its cluster. The node must be stopped. Fails with
+  /// HOME_IN_USE, or with PRECONDITION_FAILED if the home isn't a master's or the cluster has a
+  /// leader.
   ///
   /// @return the new lineage
   long recoverMasters(Path home, LockTimeout waiting);
 
   /// Opens a backup with its recovery key. Needs no home. Fails with KEY_WRONG.
   ///
-  /// @param variables those of the AWS tools, for an S3 server
+  /// @param variables the standard AWS environment variables, for an S3 target
   BackupReader backup(String target, Map<String, String> variables, String recoveryKey);
 
   /// Opens a backup with the master keys of a home. Fails with KEY_MISSING.
@@ -186,9 +189,9 @@ public interface NodeAccess {
 
   /// The result of a restore, rebuild or undo.
   ///
-  /// @param figures by name, in order, for example `versions` → 17
-  /// @param notes messages that a person must know
-  /// @param failures names everything that should have been restored and was not
+  /// @param figures named counts in display order, for example `versions` → 17
+  /// @param notes messages that the user needs to see
+  /// @param failures everything that should have been restored but wasn't
   record CatalogReport(List<Figure> figures, List<String> notes, List<String> failures) {
     public CatalogReport {
       figures = List.copyOf(figures);
@@ -197,6 +200,5 @@ public interface NodeAccess {
     }
   }
 
-  /// A named number.
   record Figure(String name, long value) {}
 }

@@ -41,12 +41,12 @@ public record ObjectName(BucketName bucket, String path) {
     return words.stream().map(ObjectName::parse).toList();
   }
 
-  /// Whether the name means everything under it, because it is a bucket or ends with a slash.
+  /// Whether the name refers to a folder, which is the case if it is a bucket or ends with a slash.
   public boolean folder() {
     return path.isEmpty() || path.endsWith("/");
   }
 
-  /// Returns the name as that of a folder, with a slash at its end.
+  /// Returns this name as a folder name, adding a trailing slash if needed.
   public ObjectName asFolder() {
     return folder() ? this : new ObjectName(bucket, path + "/");
   }

@@ -27,8 +27,8 @@ public final class Parallel implements AutoCloseable {
     this.stop = stop;
   }
 
-  /// Starts `transfer` as soon as the limit allows it. When it throws a failure, the other
-  /// transfers stop, and the next call or [#finish] throws this failure.
+  /// Starts `transfer` as soon as the limit allows. If it throws, the other transfers are stopped,
+  /// and the next call to this method or [#finish] rethrows the failure.
   public void start(long sizeBytes, Runnable transfer) {
     check();
     int weight =

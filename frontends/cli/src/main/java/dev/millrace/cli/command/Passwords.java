@@ -16,7 +16,8 @@ public final class Passwords {
 
   private Passwords() {}
 
-  /// The first line of standard input with `--password-stdin`. Otherwise it asks the person.
+  /// Reads the first line of standard input if `--password-stdin` is given, and otherwise prompts
+  /// for the password.
   public static String read(Arguments arguments, Session session) {
     String password =
         arguments.flag("--password-stdin") ? firstLine(session.terminal().in()) : ask(session);
@@ -43,7 +44,7 @@ public final class Passwords {
     return typed == null ? "" : new String(typed);
   }
 
-  /// The first line of a stream, without its end.
+  /// Reads the first line of a stream, without its line terminator.
   public static String firstLine(InputStream in) {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     try {

@@ -7,9 +7,9 @@ import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.QuotaOperations;
 import java.util.Optional;
 
-/// What the commands for the quotas of buckets and of accounts share.
+/// Helpers shared by the commands that manage bucket and account quotas.
 public final class QuotaArguments {
-  /// Each call counts for some seconds.
+  /// The retry limit. Each call spends a few seconds counting files before it returns BUSY.
   private static final int MAX_CALLS = 1000;
 
   private QuotaArguments() {}
@@ -34,7 +34,8 @@ public final class QuotaArguments {
         + limit.map(most -> " of " + ByteUnits.format(most)).orElse(", no limit");
   }
 
-  /// Makes a call, and repeats it while the catalog of an earlier release is being counted.
+  /// Calls an operation, retrying while the node counts the files in a catalog from an earlier
+  /// release.
   public static <Q extends Record, A extends Record> A call(
       Session session, Operation<Q, A> operation, Q request) {
     for (int calls = 1; ; calls++) {

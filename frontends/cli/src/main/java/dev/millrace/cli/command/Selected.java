@@ -14,12 +14,13 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import java.util.Iterator;
 
-/// The objects that a name on the command line means.
+/// The objects selected by a name on the command line.
 ///
-/// @param allVersions whether it means every version, and not only the current one
+/// @param allVersions whether every version is selected, rather than only the current one
 public record Selected(BucketName bucket, KeySelection selection, boolean allVersions) {
-  /// Reads a name. When it has wildcards and something with exactly this name exists, it means only
-  /// that. Otherwise it means everything that matches. So every existing object can be named.
+  /// Resolves a name that may contain wildcards. If an object has exactly this name, the name is
+  /// taken literally, so that every existing object can be addressed. Otherwise it selects
+  /// everything that matches.
   public static Selected of(
       Files files, ObjectName name, SelectionOptions options, boolean allVersions) {
     if (KeyPattern.isIn(name.path())) {
@@ -33,7 +34,7 @@ public record Selected(BucketName bucket, KeySelection selection, boolean allVer
     return new Selected(name.bucket(), literal(name, options).selection(), allVersions);
   }
 
-  /// Reads a name without wildcards.
+  /// Resolves a name literally, without expanding wildcards.
   public static Selected literal(ObjectName name, SelectionOptions options) {
     return new Selected(
         name.bucket(), KeySelection.literal(name.path(), options.reach(), options.filter()), false);
@@ -67,7 +68,8 @@ public record Selected(BucketName bucket, KeySelection selection, boolean allVer
     return listed.in(bucket);
   }
 
-  /// The failure when nothing is selected. It says what exists instead.
+  /// Returns the error for an empty selection. Its message points out a folder or a deleted object
+  /// with this name.
   public MillraceException nothing(Files files) {
     if (selection.wildcards() || !selection.filter().equals(KeyFilter.ALL)) {
       return Missing.selected(toString(), bucket);
@@ -88,7 +90,7 @@ public record Selected(BucketName bucket, KeySelection selection, boolean allVer
     }
   }
 
-  /// Returns `BUCKET/NAME`, as the failures of the store write it.
+  /// Returns `BUCKET/NAME`, the form used in the store's error messages.
   @Override
   public String toString() {
     return bucket + "/" + selection.name();

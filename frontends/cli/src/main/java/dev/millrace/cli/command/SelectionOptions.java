@@ -3,9 +3,10 @@ package dev.millrace.cli.command;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.KeySelection.Reach;
 
-/// The options that select some of the objects that a name means.
+/// The `--recursive`, `--include` and `--exclude` options, which control the objects that a name
+/// selects.
 ///
-/// @param reach the meaning of a name without a slash at its end
+/// @param reach what a name without a trailing slash selects
 public record SelectionOptions(Reach reach, KeyFilter filter) {
   private static final String RECURSIVE = "--recursive";
   public static final String INCLUDE = "--include";

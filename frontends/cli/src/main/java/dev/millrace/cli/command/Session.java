@@ -41,8 +41,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The state of one call of a command: its output, its node (which is opened at the first use),
-/// whether something failed, and whether it must stop.
+/// The state of one command invocation: its output, its connection to the node (opened on first
+/// use), its exit status and its stop signal.
 public final class Session implements AutoCloseable {
   private static final int DEFAULT_COLUMNS = 80;
   private static final int FEWEST_COLUMNS = 40;
@@ -104,18 +104,18 @@ public final class Session implements AutoCloseable {
     return terminal.context().variable(name);
   }
 
-  /// Whether a person watches: standard error is a terminal.
+  /// Whether standard error is a terminal, which suggests that a person is watching.
   public boolean interactive() {
     return terminal.context().errIsTerminal();
   }
 
-  /// Returns the console at which a person can be asked, or null if there is none.
+  /// Returns the console for prompting the user, or null if there is none.
   public @Nullable Console console() {
     return interactive() ? System.console() : null;
   }
 
-  /// Returns the local time zone. The first call is slow, so make it only for a time that is read
-  /// or shown.
+  /// Returns the local time zone. The first call is slow, so call this only when a time is parsed
+  /// or displayed.
   public ZoneId zone() {
     return terminal.context().localZone().get();
   }
@@ -125,7 +125,7 @@ public final class Session implements AutoCloseable {
     return Printable.time(millis, zone());
   }
 
-  /// The home of this call.
+  /// Returns the home directory, from `--home`, `MILLRACE_HOME` or the default `~/.millrace`.
   public Path home() {
     Optional<String> typed = arguments.value("--home");
     if (typed.isPresent() && typed.get().isBlank()) {
@@ -165,7 +165,8 @@ public final class Session implements AutoCloseable {
     return PathNames.parse(terminal.context().workingDirectory(), text);
   }
 
-  /// A local path that gets files. Refuses an address, which would become a folder such as `s3:`.
+  /// Resolves a local output path. URLs are rejected, because they would create a folder with a
+  /// name such as `s3:`.
   public Path outputPath(String text) {
     Path path = path(text);
     if (text.matches("(?s)[A-Za-z][A-Za-z0-9+.-]*://.*")) {
@@ -176,7 +177,7 @@ public final class Session implements AutoCloseable {
     return path;
   }
 
-  /// The node.
+  /// Returns the connection to the node, opening it on first use.
   public Millrace millrace() {
     if (millrace == null) {
       if (variable("MILLRACE_URL").isPresent() && !access.leadsToCluster(home())) {
@@ -207,7 +208,7 @@ public final class Session implements AutoCloseable {
     return call(operation, Operation.NONE);
   }
 
-  /// Makes a call that is about the node of this home alone.
+  /// Makes an admin call that concerns only this home's own node, rather than the whole cluster.
   public <T> T atOwnNode(Function<Admin, T> call) {
     return access.atMember(home(), call).orElseGet(() -> call.apply(millrace().admin()));
   }
@@ -216,7 +217,8 @@ public final class Session implements AutoCloseable {
     return millrace().admin().cluster();
   }
 
-  /// The state of the cluster. PRECONDITION_FAILED on a home that is not a part of one.
+  /// Returns the cluster's status. Fails with PRECONDITION_FAILED if the home isn't part of a
+  /// cluster.
   public ClusterStatus clusterStatus() {
     return cluster().status().orElseThrow(NoCluster::refusal);
   }
@@ -254,10 +256,10 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  /// Standard output for bytes that the user did not explicitly send to a terminal. On a terminal
-  /// it accepts only text.
+  /// Returns standard output for data that the user didn't explicitly send to a terminal. If the
+  /// output is a terminal, the stream accepts only text.
   ///
-  /// @param name of the bytes, for messages
+  /// @param name the name of the data, for error messages
   public OutputStream outForText(String name) {
     return terminal.context().outIsTerminal().getAsBoolean() ? new TextOnly(out, name) : out;
   }
@@ -272,7 +274,7 @@ public final class Session implements AutoCloseable {
     line(String.format("%-9s %s", label, Printable.of(value)));
   }
 
-  /// Passes on what was printed so far.
+  /// Flushes standard output.
   public void flush() {
     try {
       out.flush();
@@ -281,19 +283,18 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  /// Prints a JSON object.
   public void printJson(Map<String, ? extends @Nullable Object> fields) {
     JsonOut.object(out, fields);
   }
 
-  /// Prints a JSON array while its elements arrive.
+  /// Streams the items to standard output as a JSON array.
   public <T> void printJson(Stream<T> items, JsonView<T> view) {
     try (JsonOut array = JsonOut.array(out)) {
       items.forEach(item -> array.element(view.fields(item)));
     }
   }
 
-  /// Gives the fields that `--json` prints for an item of a list.
+  /// Converts a list item to the fields that `--json` prints.
   public interface JsonView<T> {
     Map<String, ? extends @Nullable Object> fields(T item);
   }
@@ -341,7 +342,7 @@ public final class Session implements AutoCloseable {
     report(new MillraceException(code, message));
   }
 
-  /// The text with the machine of each node that it names, as far as the home knows them.
+  /// Adds the machine name to each node mentioned in the text, using the names cached in the home.
   public String named(String text) {
     if (!text.contains("node ") && !text.contains("master ") && !text.contains("worker ")) {
       return text;
@@ -354,7 +355,7 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  /// Lets the home learn of changes in its cluster, if this command has used it.
+  /// Refreshes the home's cached cluster information, if this command has connected to the node.
   public void refreshHome() {
     if (millrace != null) {
       access.refresh(home(), millrace);
@@ -409,8 +410,8 @@ public final class Session implements AutoCloseable {
     print(terminal, "\n", text);
   }
 
-  /// Says when a new version lacks copies. Each reason is said once, however many files it
-  /// concerns.
+  /// Warns if a new version was stored with too few copies. Each reason is printed once, however
+  /// many files it affects.
   public void announce(ObjectInfo version) {
     Optional<Shortfall> shortfall = version.shortfall();
     if (shortfall.isPresent() && announced.add(shortfall.get())) {
@@ -443,7 +444,7 @@ public final class Session implements AutoCloseable {
         terminal.err().flush();
       }
     } catch (IOException e) {
-      // No one can read it. The exit status still reports the failure.
+      // Standard error is unusable, but the exit status still reports the failure.
     }
   }
 

@@ -12,8 +12,8 @@ import java.util.Deque;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The objects that a name means, in the order of their keys. It holds one page of the listing in
-/// memory at a time. Not thread-safe.
+/// Iterates over the selected objects in key order, holding one page of the listing in memory at a
+/// time. Not thread-safe.
 final class StoredSelection extends LookaheadIterator<Listed> {
   private final Files files;
   private final BucketName bucket;
@@ -23,9 +23,9 @@ final class StoredSelection extends LookaheadIterator<Listed> {
   private KeySelection.@Nullable Range range;
   private @Nullable StoredListing listing;
 
-  /// The first call of `hasNext` or `next` can throw NO_SUCH_BUCKET.
+  /// The first call to `hasNext` or `next` can fail with NO_SUCH_BUCKET.
   ///
-  /// @param versions whether it contains all versions and delete markers, and not only current
+  /// @param versions whether to include all versions and delete markers, rather than only current
   ///   objects
   StoredSelection(Files files, BucketName bucket, KeySelection selection, boolean versions) {
     this.files = files;
@@ -51,7 +51,7 @@ final class StoredSelection extends LookaheadIterator<Listed> {
       }
       Listed listed = listing.next().listed().orElseThrow();
       if (range.exact() && !listed.key().value().equals(range.prefix())) {
-        listing = null; // The key itself comes first.
+        listing = null; // The exact key sorts first, so no later entry can match.
       } else if (selection.selects(listed.key().value())) {
         return listed;
       }
@@ -59,7 +59,7 @@ final class StoredSelection extends LookaheadIterator<Listed> {
   }
 
   private ListRequest request(KeySelection.Range wanted) {
-    // A key is always the first of all keys that begin with it.
+    // A key sorts before all other keys that it is a prefix of, so one entry is enough.
     boolean one = wanted.exact() && !versions;
     return new ListRequest(
         bucket, wanted.prefix(), "", versions, Optional.empty(), one ? 1 : Limits.PAGE_ENTRIES);

@@ -15,33 +15,36 @@ public interface Supervision {
   /// with HOME_IN_USE when the home has a monitor already.
   void monitor(MonitorRequest request, Terminal terminal);
 
-  /// Runs a cluster on this machine until the terminal's interrupts ask it to stop.
+  /// Runs a cluster on this machine until the terminal is interrupted.
   ///
-  /// @param told gets what it is waiting for, and the nodes that it goes on without
-  /// @param ready gets the nodes once they are open
+  /// @param told receives messages about what startup is waiting for, and about nodes that it
+  ///   continues without
+  /// @param ready receives the nodes once they have started
   void local(
       LocalRequest request,
       Terminal terminal,
       Consumer<String> told,
       Consumer<List<LocalNode>> ready);
 
-  /// Starts `millrace up` in a session of its own, and passes on what it prints while it starts.
+  /// Starts `millrace up` in a separate process session, and relays its output during startup.
   ///
-  /// @param options of `up`
-  /// @return 0 when the node runs or waits for its cluster, and else its exit status
+  /// @param options the options to pass to `up`
+  /// @return 0 if the node is running or waiting for its cluster, and otherwise its exit status
   int detach(Path home, List<String> options, Terminal terminal, StopSignal stop);
 
-  /// The processes that run on a home. One that starts others comes before them. Changes nothing.
+  /// Lists the processes running on a home, with parents before the processes that they started.
+  /// Has no side effects.
   List<HomeProcess> processes(Path home);
 
-  /// Asks these processes to stop, in this order, and waits for each. TIMEOUT when one goes on.
+  /// Asks these processes to stop, in order, and waits for each. Fails with TIMEOUT if one keeps
+  /// running.
   void stop(List<HomeProcess> processes);
 
-  /// A process that runs on a home until it is stopped.
+  /// A long-running Millrace process on a home.
   ///
   /// @param command `up`, `monitor` or `local`
-  /// @param api absent while it starts, and when it is not a gateway
-  /// @param unit Millrace's own unit of systemd, if that has started it
+  /// @param api the API address, or empty while the process is starting or if it isn't a gateway
+  /// @param unit Millrace's own systemd unit, if that unit started the process
   record HomeProcess(
       String command,
       long pid,
@@ -52,10 +55,10 @@ public interface Supervision {
 
   /// How to run a monitor.
   ///
-  /// @param home has the monitor's settings and its folder
-  /// @param nodes the homes of its nodes
-  /// @param restart false when it only reports, and starts nothing
-  /// @param settings of the monitor and its nodes; they replace those in `millrace.toml`
+  /// @param home the home that contains the monitor's settings and folder
+  /// @param nodes the homes of the monitored nodes
+  /// @param restart false if the monitor only reports and never starts a node
+  /// @param settings overrides of `millrace.toml` for the monitor and its nodes
   record MonitorRequest(
       Path home, List<Path> nodes, boolean restart, Map<String, String> settings) {
     public MonitorRequest {
@@ -66,10 +69,10 @@ public interface Supervision {
 
   /// How to run a cluster on this machine.
   ///
-  /// @param home has the homes of the nodes in its folder `local`
+  /// @param home the home whose `local` folder contains the nodes' homes
   /// @param machines the number of failure domains, each with a monitor
-  /// @param restart whether nodes and monitors that end are started again
-  /// @param settings of all nodes and monitors
+  /// @param restart whether nodes and monitors that exit are restarted
+  /// @param settings the settings for all nodes and monitors
   record LocalRequest(
       Path home,
       int nodes,

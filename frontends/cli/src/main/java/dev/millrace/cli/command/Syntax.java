@@ -113,21 +113,21 @@ public final class Syntax {
     return this;
   }
 
-  /// Declares the actions among which [Arguments#action] chooses. A command line without words
-  /// means the first.
+  /// Declares the actions (subcommands) from which [Arguments#action] chooses. A command line with
+  /// no positional arguments selects the first action.
   ///
-  /// @param usages each has the name of an action, its arguments, and its options: `rm NAME
-  ///   --force`. An argument in brackets may be left out, and one with `…` may be repeated. An
-  ///   action with `--*` takes the options that no usage names. The first usage may lack a name:
-  ///   its action is the empty string
+  /// @param usages one string per action, with its name, arguments and options, such as `rm NAME
+  ///   --force`. An argument in brackets is optional, and one with `…` may be repeated. An action
+  ///   with `--*` accepts every option that no usage lists. The first usage may have no name, in
+  ///   which case its action is the empty string
   public Syntax actions(String... usages) {
     this.usages = List.of(usages);
     return this;
   }
 
-  /// Describes the arguments by the declared actions.
+  /// Declares the positional arguments, using the list of actions as their help text.
   ///
-  /// @param note follows their list on the help page; may be empty
+  /// @param note text that follows the list on the help page, or an empty string
   public Syntax actionWords(String note) {
     return words("[ACTION …]", 0, ANY, note.isEmpty() ? usages() : usages() + ". " + note);
   }
@@ -137,15 +137,16 @@ public final class Syntax {
     return new Actions(name, usages).describe();
   }
 
-  /// Treats everything after the first argument as an argument, even if it looks like an option.
-  /// Not when `option` is given.
+  /// Treats everything after the first positional argument as positional too, even if it looks like
+  /// an option, unless `option` is given.
   public Syntax verbatimAfterFirstWordUnless(String option) {
     notVerbatim = option;
     verbatimAfterFirst = true;
     return this;
   }
 
-  /// After this many arguments, an option that the command does not have is an argument too.
+  /// Treats unknown options as positional arguments once this many positional arguments have been
+  /// seen.
   public Syntax unknownOptionsAreWordsAfter(int words) {
     ownWords = words;
     return this;
@@ -221,7 +222,8 @@ public final class Syntax {
     checkText(parsed.getOptions());
     Arguments arguments = new Arguments(parsed, new Actions(name, usages), Set.of(), Map.of());
     List<String> words = arguments.words();
-    // Before the first argument there can also be options.
+    // The parser takes an unknown option before the first argument for an argument, so reject it
+    // here.
     if (verbatim && !words.isEmpty() && looksLikeOption(words.getFirst())) {
       throw unknown(words.getFirst());
     }
@@ -229,7 +231,7 @@ public final class Syntax {
     return arguments;
   }
 
-  /// The command's options, `--`, and all other words.
+  /// Reorders the arguments: first the command's own options, then `--`, then everything else.
   private List<String> optionsFirst(List<String> args) {
     List<String> own = new ArrayList<>();
     List<String> words = new ArrayList<>();
@@ -299,7 +301,7 @@ public final class Syntax {
     }
   }
 
-  /// Refuses bytes that are not UTF-8, because they would change on their way to the node.
+  /// Rejects text that isn't valid UTF-8, because it would be altered on its way to the node.
   public static void requireText(String what, String typed) {
     if (RawText.isIn(typed)) {
       throw new UsageException(

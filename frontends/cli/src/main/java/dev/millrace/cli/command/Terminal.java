@@ -53,8 +53,9 @@ public record Terminal(
     /// command then has `SystemTerminal.GRACE_MILLIS` to end.
     Registration on(Runnable action);
 
-    /// Registers the action that stops a node, which normally ends by a signal. The process does
-    /// not fail when the time runs out, because its next start does the remaining maintenance.
+    /// Registers the action that stops a node, for which a signal is the normal way to exit. The
+    /// process still exits successfully if the grace period runs out, because the next start
+    /// finishes the remaining maintenance.
     default Registration onStopOfNode(Runnable action) {
       return on(action);
     }

@@ -11,9 +11,9 @@ import java.time.temporal.TemporalAccessor;
 public final class Timestamps {
   private Timestamps() {}
 
-  /// Parses a point in time.
+  /// Parses a timestamp.
   ///
-  /// @param zone of a time that names none
+  /// @param zone the time zone to use if the text has no offset
   public static Instant parse(String text, ZoneId zone) {
     try {
       Instant moment =

@@ -4,7 +4,6 @@ import dev.millrace.base.MillraceException;
 import java.util.function.Supplier;
 
 /// The command line is wrong. The exit status is 2. The message has the form `why: what to do`.
-
 public final class UsageException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -19,7 +18,8 @@ public final class UsageException extends RuntimeException {
     this.whole = whole;
   }
 
-  /// A failure for wrong arguments of a program. The message has the form `what: why: what to do`.
+  /// Returns a usage error for the arguments of a program. The message is printed unchanged, and
+  /// has the form `what: why: what to do`.
   public static UsageException ofProgram(String message) {
     return new UsageException(message, true);
   }

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Parses typed values. A wrong one is a [UsageException] of the form `name 'text': remedy`, where
-/// the name is that of an option or an argument. [Arguments] applies these methods to options.
-
+/// Parses values typed on the command line. An invalid value causes a [UsageException] of the form
+/// `name 'text': remedy`, where `name` identifies the option or argument. [Arguments] applies these
+/// methods to options.
 public final class Values {
-  /// The name of an argument in a message, when it has no better one.
+  /// The label in error messages for a positional argument that has no better name.
   public static final String WORD = "unexpected argument";
 
   private Values() {}

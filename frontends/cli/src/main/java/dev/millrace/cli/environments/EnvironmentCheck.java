@@ -18,7 +18,8 @@ import java.util.regex.Pattern;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
-/// Looks at the files of an environment, and refuses one that no worker can run. Not thread-safe.
+/// Inspects the files of an environment, and rejects an environment that no worker could run. Not
+/// thread-safe.
 final class EnvironmentCheck {
   private static final Pattern PLATFORM = Pattern.compile("\"subdir\": *\"([a-z0-9-]+)\"");
   private static final Pattern BASE_PYTHON = Pattern.compile("(?m)^home *= *(.*?)\\s*$");
@@ -27,14 +28,15 @@ final class EnvironmentCheck {
   private static final Set<String> ROOT_FILES =
       Set.of(".dockerenv", "dev/console", "etc/passwd", "proc/");
 
-  /// The record of a package lists all its files.
+  /// The read limit for a metadata file. It is large because a conda package record lists every
+  /// file in the package.
   private static final int RECORD_BYTES = (int) (32 * ByteUnits.MIB);
 
   private final String word;
   private final Set<String> links = new HashSet<>();
   private boolean hasPrograms;
 
-  /// @param word as the user named it
+  /// @param word the environment's source as the user typed it, for error messages
   EnvironmentCheck(String word) {
     this.word = word;
   }
@@ -68,7 +70,8 @@ final class EnvironmentCheck {
     }
   }
 
-  /// Refuses what `tar` fails at on a worker, before it replaces a version that works.
+  /// Rejects an entry that `tar` would fail to unpack on a worker, so that a broken archive never
+  /// replaces a working version.
   private void requireUnpackable(String name, TarArchiveEntry entry) {
     boolean outside = ("/" + name + "/").contains("/../");
     for (int end = name.indexOf('/'); end >= 0; end = name.indexOf('/', end + 1)) {
@@ -107,7 +110,7 @@ final class EnvironmentCheck {
     }
   }
 
-  /// Whether a sandbox shows the worker's own files at this path.
+  /// Whether this path is in a system folder, where a sandbox exposes the worker's own files.
   static boolean isOnWorkers(String path) {
     return path.matches("(?s)/(usr|bin|sbin|lib|lib64)(/.*)?");
   }

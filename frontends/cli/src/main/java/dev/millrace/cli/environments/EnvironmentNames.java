@@ -17,11 +17,12 @@ import dev.millrace.model.ProgramFiles;
 import dev.millrace.model.image.ImageReference;
 import java.util.Optional;
 
-/// Finds the stored file that the name of an environment means.
+/// Resolves the name of an environment to its stored file.
 public final class EnvironmentNames {
   private EnvironmentNames() {}
 
-  /// A name with a `/` is that of any stored file. Any other is in the caller's own folder.
+  /// Resolves a name. A name that contains `/` is the `BUCKET/KEY` of any stored file, and any
+  /// other name is looked up in the caller's own folder.
   static ObjectRef of(String word, Session session) {
     if (word.startsWith(ImageReference.SCHEME)) {
       throw Values.wrong(
@@ -47,7 +48,9 @@ public final class EnvironmentNames {
     return ObjectRef.current(folder.bucket(), new ObjectKey(folder.path() + word));
   }
 
-  /// The home's token has no bucket, and any user could have made one with an agreed name.
+  /// Returns the folder for the caller's own environments. The home's token uses a system bucket,
+  /// because it has no bucket of its own and any user could have created one with a well-known
+  /// name.
   static ObjectName ownFolder(Session session) {
     String account = session.call(AccountOperations.ME, new None()).name();
     return new ObjectName(
@@ -55,8 +58,8 @@ public final class EnvironmentNames {
         ProgramFiles.ENVIRONMENTS);
   }
 
-  /// Finds the file of an environment that must exist. The result names no version, so that each
-  /// job takes the current one.
+  /// Resolves an environment that must exist. The result doesn't specify a version, so each job
+  /// uses the current one.
   public static ObjectRef existing(String word, Session session) {
     ObjectRef name = of(word, session);
     try {

@@ -28,10 +28,10 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 
-/// Packs the folder of an environment as tar with gzip. Links stay links, and no file is changed:
-/// the archive names the folder's path, and a sandbox shows it there too. Times are kept, because
-/// Python compares them with those in its compiled files. The same folder gives the same bytes. See
-/// decision 164.
+/// Packs an environment's folder as a gzipped tar archive. Symbolic links are preserved, and no
+/// file is rewritten: the archive records the folder's original path, and the sandbox exposes the
+/// environment at that path too. Modification times are kept, because Python compares them with
+/// those in its compiled files. The same folder always produces the same bytes. See decision 164.
 final class EnvironmentPacker {
   private static final int PERMISSIONS = 0777;
 
@@ -41,12 +41,12 @@ final class EnvironmentPacker {
   private final Session session;
   private final List<String> leaving = new ArrayList<>();
 
-  /// @param word as the user named it
+  /// @param word the environment's source as the user typed it, for error messages
   EnvironmentPacker(String word, Path folder, Session session) throws IOException {
     this.root = folder.toRealPath();
     this.check = new EnvironmentCheck(word);
     this.session = session;
-    // Its scripts may have either path.
+    // The environment's scripts may refer to either the real path or the typed one.
     Path typed = folder.toAbsolutePath().normalize();
     this.prefixes =
         typed.startsWith(root) || root.startsWith(typed) ? List.of(root) : List.of(root, typed);
@@ -63,7 +63,7 @@ final class EnvironmentPacker {
           "it is in a system folder, where it can't be mounted in the sandbox: create it in another folder, or pack it with conda-pack");
     }
     if (!Files.isDirectory(root.resolve("bin")) && !Files.isDirectory(root.resolve("conda-meta"))) {
-      check.finish(); // before a folder of data is read
+      check.finish(); // Fail early, rather than after reading a whole folder of data.
     }
     try (var tar = new TarArchiveOutputStream(Compression.gzip(sink), UTF_8.name());
         Stream<Path> walk = Files.walk(root);

@@ -18,8 +18,8 @@ import java.security.MessageDigest;
 import java.util.Map;
 import java.util.Optional;
 
-/// Collects an environment's archive in a temporary file, and then stores it unless the current
-/// version is the same. Not thread-safe.
+/// Collects an environment's archive in a temporary file, and then stores it unless it is identical
+/// to the current version. Not thread-safe.
 final class EnvironmentUpload implements AutoCloseable {
   private final MessageDigest md5 = Digests.md5();
   private final Session session;

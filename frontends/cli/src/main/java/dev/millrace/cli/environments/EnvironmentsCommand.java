@@ -192,7 +192,7 @@ public final class EnvironmentsCommand implements Command {
   private static void remove(String word, Session session) {
     ObjectRef name = EnvironmentNames.existing(word, session);
     var files = session.files();
-    if (name.bucket().system()) { // No rule of a bucket would ever end its earlier versions.
+    if (name.bucket().system()) { // System buckets never expire old versions.
       for (VersionInfo version : files.versions(name.bucket(), name.key()).reversed()) {
         files.destroy(new ObjectRef(name.bucket(), name.key(), Optional.of(version.id())));
       }

@@ -13,15 +13,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
 
-/// Builds an environment from its `environment.yml`, on this machine: sandboxes have no network.
+/// Builds an environment from its `environment.yml`. The build runs on this machine, because
+/// sandboxes have no network access.
 final class Micromamba {
   private static final long LOOK_MILLIS = 100;
 
   private Micromamba() {}
 
-  /// Shows the tool's messages on standard error.
+  /// Runs micromamba, and relays its output to standard error.
   ///
-  /// @param prefix the folder that it makes
+  /// @param prefix the folder in which to create the environment
   static void create(Path file, Path prefix, Session session) throws IOException {
     Process process =
         new ProcessBuilder(
@@ -57,7 +58,7 @@ final class Micromamba {
     try {
       messages.transferTo(session.terminal().err());
     } catch (IOException _) {
-      // No one can read them. The exit status still reports a failure.
+      // Standard error is unusable, but the exit status still reports a failure.
     }
   }
 

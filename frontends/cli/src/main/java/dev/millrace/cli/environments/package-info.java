@@ -1,4 +1,8 @@
-/// The command `environments`: stores conda environments, venvs and container images.
+/// The `environments` command, which stores conda environments, venvs and container images. Start
+/// with `EnvironmentsCommand`. It resolves the name with `EnvironmentNames`, produces an archive
+/// (with `EnvironmentPacker` for a folder, after `Micromamba` for an `environment.yml`, or with
+/// `ImageImport` for an image), and stores it through `EnvironmentUpload`. `StoredImages` finds and
+/// pulls images for other commands.
 @NullMarked
 package dev.millrace.cli.environments;
 

@@ -35,21 +35,22 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// What one account has changed in the selected files after a time, by the audit log. Versions are
-/// attributed by their ids, and never by their times. Not thread-safe.
+/// Uses the audit log to work out what one account has changed in the selected files since a given
+/// time, so that `restore` can undo it. Versions are attributed to accounts by their IDs, never by
+/// their timestamps. Not thread-safe.
 final class AccountChanges {
-  /// The log is read from so much earlier, because the clocks of gateways differ from the
-  /// catalog's.
+  /// How far before the requested time the log is read, because the gateways' clocks differ from
+  /// the catalog's.
   private static final Duration CLOCK_MARGIN = Duration.ofMinutes(15);
 
   private static final Pattern VERSION =
       Pattern.compile("(?s)([^/]+)/(.+)@([0-9a-f]{32})(?: bypassing governance)?");
 
-  /// What to do with one file.
+  /// How to undo the account's changes to one file.
   ///
-  /// @param newest how many of its newest versions and delete markers to take back
-  /// @param obstacle why it can't be brought back, and the remedy
-  /// @param doubt why the outcome may not be right
+  /// @param newest how many of the file's newest versions and delete markers to undo
+  /// @param obstacle why the file can't be restored, and the remedy
+  /// @param doubt why the outcome may be wrong
   record Undo(int newest, Optional<String> obstacle, Optional<String> doubt) {
     static Undo refused(String why) {
       return new Undo(0, Optional.of(why), Optional.empty());
@@ -70,10 +71,11 @@ final class AccountChanges {
   private final long sinceMillis;
   private final Map<VersionId, String> writers = new HashMap<>();
 
-  /// An entry of a delete names its marker, and that of `mv` the version under the marker.
+  /// The account behind each deletion, by version ID. The log identifies a delete by its delete
+  /// marker, and a `mv` by the version below the marker.
   private final Map<VersionId, String> deleters = new HashMap<>();
 
-  /// What the account wrote after the time.
+  /// The versions that the account wrote after the requested time.
   private final Set<VersionId> ownWrites = new HashSet<>();
 
   private final Set<VersionId> copied = new HashSet<>();
@@ -83,7 +85,7 @@ final class AccountChanges {
   /// The versions that were written to each key after the time.
   private final Map<ObjectKey, List<VersionId>> written = new HashMap<>();
 
-  /// The keys that the account has changed, until they are visited.
+  /// The keys that the account has changed and that haven't been passed to `visit` yet.
   private final Set<ObjectKey> touched = new LinkedHashSet<>();
 
   private final boolean everywhere;
@@ -99,10 +101,12 @@ final class AccountChanges {
     this.sinceMillis = since.toEpochMilli();
   }
 
-  /// Reads the log, which only an administrator may do.
+  /// Reads the audit log, which requires an administrator.
   ///
-  /// @param everywhere whether versions have moved, so that entries about other names matter
-  /// @throws MillraceException NO_SUCH_RECORD when it has nothing of the account since then
+  /// @param everywhere whether versions have been moved, so that entries about other names are
+  ///   relevant too
+  /// @throws MillraceException NO_SUCH_RECORD if the log has no entries for the account since that
+  ///   time
   static AccountChanges read(
       Session session, Selected selected, String user, Instant since, boolean everywhere) {
     var changes = new AccountChanges(session.files(), selected, user, since, everywhere);
@@ -190,24 +194,24 @@ final class AccountChanges {
     return sinceMillis;
   }
 
-  /// Notes that a key has a history, here or elsewhere.
+  /// Records that a key's version history still exists, under this name or another.
   void visit(ObjectKey key) {
     touched.remove(key);
   }
 
-  /// Whether the account has moved a history away from a key, or to it.
+  /// Whether the account has moved a version history to or from this key.
   boolean moved(ObjectKey key, Past past) {
     String name = selected.bucket() + "/" + key;
     return past.departure().filter(it -> moved(name, it.to())).isPresent()
         || past.formerNames().values().stream().distinct().anyMatch(from -> moved(from, name));
   }
 
-  /// Whether one of the account's moves began at a key.
+  /// Whether this key was the source of one of the account's moves.
   boolean movedFrom(ObjectKey key) {
     return ownMoves.stream().anyMatch(it -> it.takes(selected.bucket() + "/" + key));
   }
 
-  /// Whether the account's moves alone lead from one name to another.
+  /// Whether a sequence of the account's own moves leads from one name to the other.
   private boolean moved(String from, String to) {
     Set<String> reached = new HashSet<>(Set.of(from));
     for (Move move : ownMoves.reversed()) {
@@ -220,7 +224,8 @@ final class AccountChanges {
     return reached.contains(to);
   }
 
-  /// Whether others may have added something after the time, apart from restoring it.
+  /// Whether other accounts may have changed the file since the requested time, other than by
+  /// restoring earlier content.
   boolean othersChanged(List<Listed> history, Past past) {
     Set<ContentTag> old =
         history.stream()
@@ -246,7 +251,7 @@ final class AccountChanges {
     return user.equals(writers.getOrDefault(id, deleters.get(id)));
   }
 
-  /// Whether a file or a folder has selected files.
+  /// Whether the name is a selected file, or a folder that overlaps the selection.
   private boolean reaches(String name) {
     String bucket = selected.bucket() + "/";
     if (!name.startsWith(bucket)) {
@@ -259,7 +264,7 @@ final class AccountChanges {
         : selected.selection().selects(path);
   }
 
-  /// Parses the name of a version. Returns empty unless it is one of a selected file.
+  /// Parses `BUCKET/KEY@VERSION` from an audit entry. Returns empty unless the file is selected.
   private Optional<Version> version(String text) {
     Matcher name = VERSION.matcher(text);
     return name.matches()
@@ -269,9 +274,9 @@ final class AccountChanges {
         : Optional.empty();
   }
 
-  /// Decides about one file. Call it once for each.
+  /// Decides how to undo the account's changes to one file. Call this once per file.
   ///
-  /// @param history its versions and delete markers, newest first
+  /// @param history the file's versions and delete markers, newest first
   Undo undo(List<Listed> history, Past past) {
     List<Optional<String>> authors = new ArrayList<>();
     while (authors.size() < history.size()
@@ -324,17 +329,19 @@ final class AccountChanges {
             : Optional.empty());
   }
 
-  /// Whether the log explains a gap after the time: versions are gone, and all were the account's.
+  /// Whether the log explains a gap in the history after the requested time: some versions are
+  /// missing, and the account wrote all of them.
   private boolean lacksOnlyOwnWrites(List<Listed> history) {
     Set<VersionId> gone = new HashSet<>(written.getOrDefault(history.getFirst().key(), List.of()));
     history.forEach(it -> gone.remove(it.version()));
     return !gone.isEmpty() && ownWrites.containsAll(gone);
   }
 
-  /// What no listing shows: the files of which nothing is left. Each text has the reason and the
-  /// remedy. Call it last.
+  /// Returns a message, with the reason and the remedy, for each changed file that has no versions
+  /// left and so appears in no listing. Call this last.
   ///
-  /// @param withMoves whether to add the moves, because the node could not follow them
+  /// @param withMoves whether to report the account's moves too, because the node couldn't follow
+  ///   them
   List<String> unlisted(boolean withMoves) {
     List<String> problems = new ArrayList<>();
     destroyed.forEach((key, gone) -> {
@@ -357,7 +364,8 @@ final class AccountChanges {
     return problems;
   }
 
-  /// Whether one of the destroyed versions was newer than `left`, and not the account's own work.
+  /// Whether any destroyed version was newer than the surviving version `left` and wasn't the
+  /// account's own work.
   private boolean destroyedOthers(List<VersionId> gone, Optional<VersionId> left) {
     return gone.stream()
         .filter(id -> !ownWrites.contains(id))

@@ -25,7 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The links and analyses of the files that a command removes, moves or restores.
+/// Tracks the share links and analyses that refer to the files that a command removes, moves or
+/// restores.
 final class AffectedUses {
   private final Session session;
   private final List<KeyScope> scopes;
@@ -33,7 +34,8 @@ final class AffectedUses {
   /// The uses before the change, for the scopes that may have any.
   private final Map<KeyScope, Uses> before = new LinkedHashMap<>();
 
-  /// Looks at what a name can mean, before the command changes it.
+  /// Records the current uses of everything that the name may select. Call this before the command
+  /// changes anything.
   AffectedUses(Session session, ObjectName name, boolean recursive) {
     this.session = session;
     this.scopes = scopes(name, recursive);
@@ -44,7 +46,8 @@ final class AffectedUses {
     }
   }
 
-  /// The key of this name, the folder of this name, or the folder in which its wildcards begin.
+  /// Returns the scopes that a name may select: its key, the folder with that name, or the folder
+  /// in which its wildcards begin.
   static List<KeyScope> scopes(ObjectName name, boolean recursive) {
     String path = name.path().replaceFirst("(?s)[^/]*[*?].*", "");
     var scope = new KeyScope(name.bucket(), path);
@@ -53,7 +56,7 @@ final class AffectedUses {
         : List.of(scope);
   }
 
-  /// Names the links that have lost their files.
+  /// Warns about the share links whose files are now gone.
   void nameLinks() {
     before.forEach((scope, earlier) -> {
       Uses after = session.call(UseOperations.USES, scope);
@@ -71,8 +74,8 @@ final class AffectedUses {
     });
   }
 
-  /// Says that a move has left histories at the old name. One version that the move itself has
-  /// deleted is not worth a note. Only the first page of each scope is looked at.
+  /// Warns if a move has left version histories under the old name. A single version that the move
+  /// itself deleted isn't worth a warning. Only the first page of each scope is checked.
   private void noteWhatStays() {
     for (KeyScope scope : scopes) {
       var request =
@@ -106,13 +109,13 @@ final class AffectedUses {
         .formatted(link.id(), link.bucket(), link.path(), recipient, effect, link.id());
   }
 
-  /// Says what a move has left behind, and lets the analyses follow it.
+  /// Reports what a move has left behind, and records the rename so that analyses follow the files.
   void movedTo(KeySelection selection, ObjectName target) {
     nameLinks();
     noteWhatStays();
     for (KeyScope from : before.keySet()) {
       if (selection.selects(from.path() + (from.folder() ? "x" : ""))) {
-        // A caller can have rights on the files, and none on their folder.
+        // A caller may have permissions on the files but not on their folder.
         Failures.tolerating(
             ErrorCode.ACCESS_DENIED,
             () ->

@@ -51,10 +51,10 @@ final class Copies implements AutoCloseable {
     this.json = session.json() ? JsonOut.array(session.out()) : null;
   }
 
-  /// Copies the objects that a name means. Objects that can't be copied are reported. Throws a
-  /// failure when the name matches nothing, or when the store fails.
+  /// Copies the objects that a name selects, and reports those that can't be copied. Throws if the
+  /// name matches nothing or the store fails.
   ///
-  /// @param several whether other sources go to the same target
+  /// @param several whether other sources are being copied to the same target
   void all(ObjectName source, SelectionOptions options, ObjectName target, boolean several) {
     Selected selected = Selected.of(files, source, options, false);
     KeySelection selection = selected.selection();
@@ -131,7 +131,8 @@ final class Copies implements AutoCloseable {
     }
   }
 
-  /// The old name keeps its version, so a move can exceed a quota that a whole move would not.
+  /// Moves one version. The old name keeps its version, so this can exceed a quota where `mv
+  /// --whole` would not.
   static ObjectInfo move(Files files, ObjectRef source, ObjectRef target) {
     try {
       return files.move(source, target.bucket(), target.key());

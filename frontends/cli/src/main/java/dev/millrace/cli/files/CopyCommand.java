@@ -80,7 +80,8 @@ public final class CopyCommand implements Command {
         return;
       }
     }
-    // A missing target is a single failure, and not one for each source.
+    // Check the target bucket first, so that a missing bucket fails once instead of once per
+    // source.
     var _ = files.list(new ListRequest(target.bucket(), "", "", false, Optional.empty(), 1));
     try (Copies copies = new Copies(session, move)) {
       session.each(sources, source -> copies.all(source, options, target, sources.size() > 1));
@@ -128,7 +129,7 @@ public final class CopyCommand implements Command {
     ObjectRef ref = source.ref(version);
     ObjectInfo made;
     if (move) {
-      // Names the current version, so that a move never removes a later one.
+      // Pin the current version, so that the move never removes a newer one.
       ObjectRef seen = GetCommand.find(files, selected, () -> files.stat(ref)).ref();
       var uses = new AffectedUses(session, source, false);
       made = Copies.move(files, seen, place.ref(Optional.empty()));

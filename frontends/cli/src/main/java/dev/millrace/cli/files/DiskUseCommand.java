@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// pass over the listing, and one sum for each depth.
 public final class DiskUseCommand implements Command {
 
-  /// A whole bucket with more files is not listed further: the catalog has its total.
+  /// Limits how many files are listed for the total of a whole bucket. Beyond this, the catalog's
+  /// total is used.
   private static final int LISTED_FILES = 1000;
 
   @Override
@@ -87,13 +88,13 @@ public final class DiskUseCommand implements Command {
     }
   }
 
-  /// No listing has the unfinished uploads of a bucket, but they count for quotas.
+  /// Mentions unfinished uploads, which appear in no listing but count towards quotas.
   private static void remarkOnUploads(Session session, List<ObjectName> names) {
     List<BucketUsage> usages;
     try {
       usages = session.call(QuotaOperations.LIST_USAGE).buckets();
     } catch (MillraceException _) {
-      return; // An earlier server has no totals.
+      return; // Older servers don't keep these totals.
     }
     for (BucketUsage usage : usages) {
       if (usage.uploadBytes() > 0 && names.contains(new ObjectName(usage.bucket(), ""))) {
@@ -104,7 +105,8 @@ public final class DiskUseCommand implements Command {
     }
   }
 
-  /// Adds what jobs have left, with all versions, because that counts for an account's quota.
+  /// Adds the inputs, programs and results kept for jobs, with all their versions, because they
+  /// count towards the account's quota.
   private static void addJobFiles(Session session, Sums sums, SelectionOptions options) {
     Files files = session.files();
     boolean any = false;
@@ -119,7 +121,7 @@ public final class DiskUseCommand implements Command {
       } catch (MillraceException e) {
         if (e.code() == ErrorCode.TOO_LARGE) {
           session.remark(String.valueOf(e.getMessage()));
-        } else if (e.code() != ErrorCode.NO_SUCH_BUCKET) { // A limited token sees none of them.
+        } else if (e.code() != ErrorCode.NO_SUCH_BUCKET) { // Hidden from restricted tokens.
           throw e;
         }
       }

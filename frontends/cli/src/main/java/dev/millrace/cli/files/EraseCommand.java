@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Destroys files for good, with all that Millrace has made from them.
+/// Permanently erases files, together with everything that Millrace has derived from them.
 public final class EraseCommand implements Command {
   @Override
   public void define(Syntax syntax) {

@@ -24,9 +24,9 @@ final class FileRoles {
 
   private FileRoles() {}
 
-  /// Whether the file announces that a run is complete.
+  /// Whether the file is a marker, which announces that a run is complete.
   ///
-  /// @param extra includes further names, or is [KeyFilter#ALL] if there are none
+  /// @param extra matches additional marker names, or is [KeyFilter#ALL] if there are none
   static boolean isMarker(String path, KeyFilter extra) {
     String name = name(path);
     return MARKER.matcher(name).matches() || (!extra.equals(KeyFilter.ALL) && extra.accepts(name));

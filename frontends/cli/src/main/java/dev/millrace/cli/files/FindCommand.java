@@ -28,8 +28,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Finds files and folders by name, in the store or in a snapshot. It prints the matches of each
-/// step when they arrive.
+/// Finds files and folders by name, in the store or in a backup snapshot. Matches are printed as
+/// each page of results arrives.
 public final class FindCommand implements Command {
   @Override
   public void define(Syntax syntax) {

@@ -29,7 +29,7 @@ final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
     /// A local entry that has no bytes to store.
     record Skipped(Path path, String why) implements Step {}
 
-    /// A home or disk of Millrace. The objects in its place are left out, too.
+    /// A Millrace home or data disk. Stored objects at the same path are skipped too.
     record Reserved(Path path, String why) implements Step {}
 
     /// A local entry that could not be read, so its contents are unknown.
@@ -47,7 +47,7 @@ final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
   /// The path of the last [Step.Reserved].
   private @Nullable String reserved;
 
-  /// @param listing of everything under `prefix`
+  /// @param listing a listing of everything under `prefix`
   /// @param filter excludes paths from both sides
   FolderDiff(
       Iterator<? extends LocalTree.Found> tree,
@@ -60,7 +60,8 @@ final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
     this.filter = filter;
   }
 
-  /// Tells `each` the path and the marker of the stored folders that the steps pass.
+  /// Sets a callback that receives the path and marker of each stored folder that the comparison
+  /// passes.
   FolderDiff onFolder(BiConsumer<String, Listed> each) {
     folders = each;
     return this;

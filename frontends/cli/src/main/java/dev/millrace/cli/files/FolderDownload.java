@@ -22,16 +22,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/// Downloads everything under a prefix into a folder, with many small files at the same time. Each
-/// file appears only when it is complete. Files are not synced one by one, so download them again
-/// after a power cut.
+/// Downloads everything under a prefix into a folder, transferring small files in parallel. Each
+/// file appears only when it is complete. Files aren't synced to disk individually, so they should
+/// be downloaded again after a power cut.
 ///
-/// Stored symbolic links are created after the files. A link at the place of a file is replaced,
-/// and nothing is written through it. So no link can lead a file out of the folder.
+/// Stored symbolic links are created after the files, and an existing link at a file's path is
+/// replaced rather than followed. A link therefore can't redirect a file out of the folder.
 public final class FolderDownload {
   private final Session session;
 
-  /// The most links that wait. When there are more, they are created earlier.
+  /// The maximum number of deferred links. When it is reached, the links are created early.
   private static final int MAX_LINKS = 100_000;
 
   private final KeyFolder folder;
@@ -91,7 +91,7 @@ public final class FolderDownload {
     }
   }
 
-  /// Creates the waiting links.
+  /// Creates the deferred symbolic links.
   void makeLinks(TransferReport report) {
     links.forEach((target, ref) -> {
       session.stop().check();

@@ -49,8 +49,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One run of `restore` over many objects. It only adds versions and delete markers, so it can be
-/// undone, and a second run changes nothing. It plans a batch of keys with [RestorePlanner], and
-/// then takes the steps, which a dry run only prints.
+/// undone, and a second run changes nothing. It plans each batch of keys with [RestorePlanner] and
+/// then executes the steps, or only prints them in a dry run.
 final class FolderRestore {
   /// The failures that concern one key, after which the others are still restored.
   private static final Set<ErrorCode> OF_ONE_KEY =
@@ -69,7 +69,7 @@ final class FolderRestore {
 
   private final ChangePlan.Builder plan = new ChangePlan.Builder();
 
-  /// The names that a file has left, and that have its content again.
+  /// The former names of moved files that have been restored, and so have their content again.
   private final Set<String> back = ConcurrentHashMap.newKeySet();
 
   private boolean oldNode;
@@ -100,7 +100,7 @@ final class FolderRestore {
             files, selected, versioning == Versioning.SUSPENDED, delete, back::contains);
   }
 
-  /// @param at absent to restore the last version of each deleted object
+  /// @param at the time to restore, or empty to restore the last version of each deleted object
   void run(Optional<Instant> at) {
     long millis = at.map(Instant::toEpochMilli).orElse(Long.MAX_VALUE);
     Set<ObjectKey> moved = at.isPresent() ? movedKeys(millis) : Set.of();
@@ -119,7 +119,8 @@ final class FolderRestore {
     summarise();
   }
 
-  /// Takes back what one account has changed after a time, and names each file where it can't.
+  /// Undoes one account's changes since a given time, and reports each file for which that isn't
+  /// possible.
   void undo(String user, Instant at) {
     Set<ObjectKey> moved = movedKeys(at.toEpochMilli());
     var changes = AccountChanges.read(session, selected, user, at, !moved.isEmpty());
@@ -131,7 +132,8 @@ final class FolderRestore {
     summarise();
   }
 
-  /// The selected keys from or to which a history has moved after a time.
+  /// Returns the selected keys that a version history has been moved to or from since the given
+  /// time.
   private Set<ObjectKey> movedKeys(long millis) {
     Set<ObjectKey> keys = new LinkedHashSet<>();
     for (boolean arrivals : List.of(false, true)) {
@@ -152,13 +154,13 @@ final class FolderRestore {
     return keys;
   }
 
-  /// Returns nothing when the node is of an earlier release.
+  /// Calls a history operation, or returns empty if the node's release doesn't support it.
   private <Q extends Record, A extends Record> Optional<A> ask(
       Operation<Q, A> operation, Q request) {
     try {
       return oldNode ? Optional.empty() : Optional.of(session.call(operation, request));
     } catch (MillraceException e) {
-      // A node answers an unknown route with INVALID_ARGUMENT.
+      // A node responds to an unknown route with INVALID_ARGUMENT.
       if (e.code() != ErrorCode.UNSUPPORTED && e.code() != ErrorCode.INVALID_ARGUMENT) {
         throw e;
       }
@@ -169,8 +171,8 @@ final class FolderRestore {
     }
   }
 
-  /// The names that files have left come first, because a file is removed from its new name only
-  /// when the old one has it again.
+  /// Plans and restores every selected key. The former names of moved files come first, because a
+  /// file is removed from its new name only after it has been restored under the old one.
   private void each(long millis, Set<ObjectKey> moved, Decision decision) {
     try (JsonOut out = session.json() ? JsonOut.array(session.out()) : null) {
       json = out;
@@ -286,7 +288,7 @@ final class FolderRestore {
 
   private void start(Parallel parallel, ObjectKey key, Runnable change) {
     if (dryRun) {
-      change.run(); // in the listing's order
+      change.run(); // Run inline, so that the output follows the listing's order.
     } else {
       parallel.start(0, () -> attempt(key, change));
     }

@@ -18,10 +18,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
-/// Stores a folder. It compares the folder with the bucket's listing, both in the order of keys,
-/// and sends every file that is not stored with the same size and MD5, or is lost. Only files of
-/// equal size are digested. When only the time or the mode differs, it creates a new version with
-/// the same bytes, by reference.
+/// Uploads a folder. It compares the folder with the bucket's listing in key order, and sends every
+/// file that is lost or isn't stored with the same size and MD5. Only files of equal size are
+/// hashed. If only the modification time or mode differs, it creates a new version that refers to
+/// the stored bytes.
 final class FolderUpload {
   /// Options for storing a folder.
   ///
@@ -127,9 +127,9 @@ final class FolderUpload {
     return file.attributesLike(stored.file()).withSparse(stored.file().sparse());
   }
 
-  /// Creates a new version, and reports it. The caller reports a refusal.
+  /// Creates a new version and reports it. If the upload is refused, the caller must report that.
   ///
-  /// @param same a stored version with the file's bytes, which are then not sent again
+  /// @param same a stored version with the same bytes as the file, which avoids sending them again
   Uploads.Sent store(
       LocalFile file,
       BucketName bucket,

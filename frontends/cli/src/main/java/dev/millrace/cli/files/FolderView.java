@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Selected objects in the form of `ls`: objects, and one line for each folder into which the
-/// listing does not descend. Not thread-safe.
+/// Presents selected objects as `ls` shows them: the objects, plus one entry for each subfolder
+/// that isn't expanded. Not thread-safe.
 final class FolderView extends LookaheadIterator<Item> {
   private final KeySelection selection;
   private final boolean allVersions;
@@ -33,8 +33,8 @@ final class FolderView extends LookaheadIterator<Item> {
     this.parts = new ArrayDeque<>(parts);
   }
 
-  /// @param selected with [Reach#TREE]
-  /// @param delimiter the text that ends the name of a folder
+  /// @param selected a selection with [Reach#TREE]
+  /// @param delimiter the text that ends a folder name
   static FolderView of(Files files, Selected selected, String delimiter) {
     KeySelection selection = selected.selection();
     if (selection.wildcards()) {
@@ -76,7 +76,8 @@ final class FolderView extends LookaheadIterator<Item> {
             Limits.PAGE_ENTRIES));
   }
 
-  /// Makes the items of a listing. A key for which `shown` gives another name becomes a folder.
+  /// Converts listed objects to items. A key that `shown` maps to a different name becomes a
+  /// folder.
   static Iterator<Item> items(Iterator<Listed> listing, UnaryOperator<String> shown) {
     return new Iterator<>() {
       @Override
@@ -119,8 +120,8 @@ final class FolderView extends LookaheadIterator<Item> {
     return null;
   }
 
-  /// A folder is not one of its own entries. A list of versions has it, because they can be
-  /// destroyed.
+  /// Whether the key is the listed folder's own marker, which is hidden. A listing of versions
+  /// includes it, because its versions can be destroyed.
   private boolean isOwnMarker(String key) {
     return !allVersions && (key.equals(selection.name()) || key.equals(selection.name() + "/"));
   }

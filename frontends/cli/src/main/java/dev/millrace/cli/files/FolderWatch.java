@@ -68,7 +68,7 @@ final class FolderWatch {
       Duration settle,
       Safeguards safeguards) {}
 
-  /// @param markers includes the names of further markers, or is [KeyFilter#ALL] if there are none
+  /// @param markers matches additional marker names, or is [KeyFilter#ALL] if there are none
   /// @param maxDelete how many files may be deleted at once without confirmation
   record Safeguards(KeyFilter markers, Optional<Integer> maxDelete) {
     static final Safeguards DEFAULT = new Safeguards(KeyFilter.ALL, Optional.empty());
@@ -328,8 +328,8 @@ final class FolderWatch {
     files.distrust(found.key(), clock.nanoTime());
   }
 
-  /// A file whose upload ended with a server failure goes last, in case the file caused the
-  /// failure.
+  /// Uploads the files that are due. Markers go last, as does a file whose previous upload ended in
+  /// a server failure, in case the file caused it.
   private void transfer(Scan scan) {
     List<Due> ordinary = new ArrayList<>();
     List<Due> last = new ArrayList<>();

@@ -133,7 +133,8 @@ public final class GetCommand implements Command {
     session.remark("hedges: " + stats.hedges() + ", copies replaced: " + stats.replaced());
   }
 
-  /// Returns what `look` finds. Otherwise throws a failure that says what exists instead.
+  /// Returns the result of `look`. If the key is missing but a folder has that name, the error says
+  /// so.
   static <T> T find(Files files, Selected selected, Supplier<T> look) {
     try {
       return look.get();
@@ -189,7 +190,7 @@ public final class GetCommand implements Command {
       reportJson(object.info(), total, target, session);
       return;
     }
-    // A part of a file does not get its attributes.
+    // A partial download doesn't get the file's attributes.
     FileAttributes attributes = whole ? object.info().file() : FileAttributes.NONE;
     try (AtomicFile file = AtomicFile.create(target, attributes);
         Progress progress = session.progress("get", false)) {
@@ -202,7 +203,7 @@ public final class GetCommand implements Command {
     reportJson(object.info(), total, target, session);
   }
 
-  // A pipe or device can't be replaced, so it gets the bytes.
+  // A pipe or device can't be replaced by a link, so the link's bytes are written to it instead.
   private static boolean replaceable(Path target) {
     return !java.nio.file.Files.exists(target) || SpecialFiles.isFile(target);
   }
@@ -248,7 +249,8 @@ public final class GetCommand implements Command {
           name -> {
             Selected selected = Selected.of(files, name, options, false);
             if (!selected.selection().single()) {
-              // It may return to a subfolder, whose files must exist for collisions to be detected.
+              // This source may write to an earlier subfolder, whose files must exist for
+              // collisions to be detected.
               parallel.awaitRunning();
             }
             Iterator<Listed> listing = selected.listOrFail(files);

@@ -42,7 +42,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// `get URL`: downloads what a share link names. It needs no account and no home.
+/// Runs `get URL`, which downloads the file or folder behind a share link. It needs no account and
+/// no home.
 final class GetLink {
   private static final List<String> OWN = List.of("--password-stdin", "--fingerprint");
   private static final List<String> OTHERS =
@@ -67,7 +68,8 @@ final class GetLink {
             "--fingerprint");
   }
 
-  /// Whether the arguments name a link. Refuses the options that don't go with the answer.
+  /// Returns whether the arguments contain a URL, and rejects the options that don't apply in that
+  /// case.
   boolean given() {
     boolean link =
         arguments.words().stream()

@@ -26,14 +26,15 @@ final class LinkOptions {
     return arguments.constant(NAME, SymlinkMode.values()).orElse(SymlinkMode.FOLLOW);
   }
 
-  /// Whether a path on the command line is a folder, and not a link to keep or leave out.
+  /// Whether a path on the command line is to be treated as a folder, rather than as a symbolic
+  /// link to keep or skip.
   static boolean folder(Path path, SymlinkMode links) {
     return links == SymlinkMode.FOLLOW
         ? Files.isDirectory(path)
         : Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
   }
 
-  /// A file on the command line. Absent when it is a link to leave out.
+  /// Resolves a file on the command line. Returns empty for a symbolic link that is to be skipped.
   static Optional<LocalFile> file(Path path, SymlinkMode links) {
     if (links == SymlinkMode.FOLLOW || !Files.isSymbolicLink(path)) {
       return Optional.of(LocalFile.at(path));

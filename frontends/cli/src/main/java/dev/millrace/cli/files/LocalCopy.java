@@ -11,10 +11,10 @@ import dev.millrace.model.Listed;
 public final class LocalCopy {
   private LocalCopy() {}
 
-  /// Whether both have the same bytes and the same kind.
+  /// Whether the local and stored files have the same content and the same file type.
   ///
-  /// @param byTime whether equal size and equal time are enough. Otherwise, and when the times
-  ///   differ, the file is digested
+  /// @param byTime whether equal size and modification time are enough. If not, or if the times
+  ///   differ, the local file is hashed
   public static boolean sameBytes(LocalFile file, Listed stored, boolean byTime, StopSignal stop) {
     return sameSizeAndKind(file, stored)
         && ((byTime && sameTime(file, stored)) || sameDigest(file, stored.etag(), stop));

@@ -46,7 +46,7 @@ final class MissingFiles {
 
   private static final long CLEANUP_RETRY_NANOS = Duration.ofMinutes(5).toNanos();
 
-  /// What a renamed file keeps.
+  /// The properties that a rename preserves, by which a renamed file is recognised.
   private record Content(String etag, Optional<Instant> modified) {
     Content(Listed listed) {
       this(listed.etag(), listed.file().modified());
@@ -130,7 +130,7 @@ final class MissingFiles {
     heldChanged |= held.addAll(expected());
   }
 
-  /// Takes in the result of a scan, and any confirmation.
+  /// Processes the result of a scan, and any confirmation from the user.
   ///
   /// @param gone the files that have now been missing for the settle time
   void update(Collection<String> gone) {

@@ -24,7 +24,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Shows a bucket as a folder, until the command is stopped or the folder is unmounted.
+/// Mounts a bucket as a local folder until the command is stopped or the folder is unmounted.
 public final class MountCommand implements Command {
   private static final String TIMEOUT = "--timeout";
   private static final String WRITE = "--write";
@@ -123,8 +123,8 @@ public final class MountCommand implements Command {
     session.out().flushQuietly();
   }
 
-  /// Files stay open after a lazy unmount. Also, the kernel tells of the last `close` a moment
-  /// later.
+  /// Waits until the folder is unmounted and its files are closed, or the command is stopped. Files
+  /// stay open after a lazy unmount, and the kernel reports the last `close` slightly late.
   private static void awaitEnd(Mount mount, Session session) {
     Duration look = Duration.ofMillis(200);
     while (!session.stop().requested() && (mount.mounted() || mount.hasOpenFiles())) {

@@ -12,8 +12,9 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/// `rm --old-versions`: destroys all but the current version of each key, and all of a deleted key.
-/// The node refuses when the current version of a key has changed since it was listed.
+/// Runs `rm --old-versions`, which permanently deletes every version except the current one, and
+/// all versions of deleted keys. The node refuses if a key's current version has changed since it
+/// was listed.
 record OldVersions(Session session, Selected selected, RemoveReport report) {
   void destroy() {
     Iterator<Listed> listing = selected.listOrFail(session.files());
@@ -32,8 +33,8 @@ record OldVersions(Session session, Selected selected, RemoveReport report) {
     }
   }
 
-  /// Destroys the old versions of a key, oldest first. A delete marker goes last, so that it
-  /// uncovers nothing.
+  /// Destroys a key's old versions, oldest first. A current delete marker goes last, so that
+  /// removing it doesn't expose an older version.
   private void start(List<Listed> history, Parallel parallel) {
     Listed current = history.getFirst();
     List<Listed> old = history.subList(current.deleteMarker() ? 0 : 1, history.size()).reversed();

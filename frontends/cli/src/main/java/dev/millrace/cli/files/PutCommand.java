@@ -69,9 +69,9 @@ public final class PutCommand implements Command {
     }
   }
 
-  /// One call of `put`.
+  /// One invocation of `put`.
   ///
-  /// @param filter selects some of the files
+  /// @param filter the `--include` and `--exclude` patterns
   private record Put(
       Session session,
       ObjectName target,
@@ -156,7 +156,7 @@ public final class PutCommand implements Command {
       try {
         transfer = prepare(source);
       } catch (MillraceException e) {
-        // So far only local files were involved.
+        // Only local files have been touched so far, so the failure concerns only this source.
         report.failed(e);
         return;
       }

@@ -54,10 +54,10 @@ record PutSource(String typed, Path path, boolean folder, boolean contents, Stri
     return new PutSource(typed, path, true, contents, prefix);
   }
 
-  /// The beginning of the paths for a filter. As in the store, a path begins with the name of the
-  /// source, or after it when only the contents are stored.
+  /// Returns the prefix of the paths that filters are matched against. As in the store, paths start
+  /// with the source's name, unless only its contents are uploaded.
   ///
-  /// @throws MillraceException INVALID_KEY when this name can't be a part of a key
+  /// @throws MillraceException INVALID_KEY if the source's name can't be part of a key
   String begin() {
     return contents ? "" : PathNames.lastName(path.toAbsolutePath().normalize()) + "/";
   }
@@ -69,8 +69,8 @@ record PutSource(String typed, Path path, boolean folder, boolean contents, Stri
     return folder || filter.accepts(PathNames.lastName(path.toAbsolutePath().normalize()));
   }
 
-  /// Refuses two sources with files for the same key. Reads folders only when their files could be
-  /// stored between those of other sources.
+  /// Rejects two sources that would store a file under the same key. Folders are scanned only if
+  /// their files could be interleaved with those of other sources.
   ///
   /// @param trees returns the files in a folder
   static void checkDistinct(

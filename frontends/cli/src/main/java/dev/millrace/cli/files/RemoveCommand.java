@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Removes objects as the versioning of their bucket says, or versions for good.
+/// Deletes objects according to their bucket's versioning setting, or permanently deletes versions.
 public final class RemoveCommand implements Command {
   @Override
   public void define(Syntax syntax) {
@@ -138,7 +138,7 @@ public final class RemoveCommand implements Command {
         while (listing.hasNext()) {
           Listed listed = listing.next();
           if (report.dryRun()) {
-            report.would(listed.in(name.bucket())); // in the listing's order
+            report.would(listed.in(name.bucket())); // Keeps the listing's order.
           } else {
             parallel.start(0, () -> listed(name, listed));
           }
@@ -150,7 +150,8 @@ public final class RemoveCommand implements Command {
       }
     }
 
-    /// Tells the console which files a restore of the folder brings back.
+    /// Records the deletion, so that the console knows which files to bring back when the folder is
+    /// restored.
     private void noteDeletion(ObjectName name, TrashOperations.Period period) {
       KeyScope folder = AffectedUses.scopes(name, true).getLast();
       try {
@@ -160,11 +161,13 @@ public final class RemoveCommand implements Command {
                 new TrashOperations.Deletion(
                     new UseOperations.Paths(folder.bucket(), List.of(folder.path())), period));
       } catch (MillraceException _) {
-        // The files are deleted. Without the note, the times of their markers tell the same.
+        // The files are already deleted. Without the record, the times of their delete markers give
+        // the same information.
       }
     }
 
-    // Another command has removed it already, which is fine.
+    // Removes a listed object or version. It isn't an error if another command has already removed
+    // it.
     private void listed(ObjectName name, Listed listed) {
       ObjectRef ref = listed.in(name.bucket());
       Runnable removal = versions ? () -> destroy(ref) : () -> delete(ref);

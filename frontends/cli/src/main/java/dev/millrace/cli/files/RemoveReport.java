@@ -28,7 +28,7 @@ final class RemoveReport implements AutoCloseable {
   @GuardedBy("this")
   private LongSummaryStatistics times = new LongSummaryStatistics();
 
-  /// @param versions whether versions are destroyed, and not objects removed
+  /// @param versions whether the command permanently deletes versions, rather than deleting objects
   RemoveReport(Session session, boolean versions, boolean dryRun) {
     this.session = session;
     this.versions = versions;
@@ -40,7 +40,7 @@ final class RemoveReport implements AutoCloseable {
     return dryRun;
   }
 
-  /// The times of the delete markers since the last call, if there are any.
+  /// Returns the time span of the delete markers created since the last call, if there are any.
   synchronized Optional<TrashOperations.Period> takePeriod() {
     LongSummaryStatistics taken = times;
     times = new LongSummaryStatistics();

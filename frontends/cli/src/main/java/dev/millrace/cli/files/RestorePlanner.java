@@ -22,12 +22,13 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Decides what a restore does with each key. It changes nothing. A history is newest first, and is
-/// empty when it has moved away. See `docs/design/files.md`.
+/// Decides what a restore does with each key, without changing anything. A history lists a key's
+/// versions newest first, and is empty if they have been moved to another name. See
+/// `docs/design/files.md`.
 ///
-/// @param suspended whether the bucket's versioning is
-/// @param delete whether files that did not exist at that time are removed
-/// @param isBack whether a name that a file has left has its content again
+/// @param suspended whether the bucket's versioning is suspended
+/// @param delete whether to remove files that didn't exist at the restore time
+/// @param isBack tests whether a moved file has been restored under the given former name
 record RestorePlanner(
     Files files, Selected selected, boolean suspended, boolean delete, Predicate<String> isBack) {
   static final String FROM_BACKUP = "use a backup ('millrace backup ls' lists its snapshots)";
@@ -38,7 +39,7 @@ record RestorePlanner(
         history, history.stream().filter(it -> !it.deleteMarker()).findFirst(), Past.NONE);
   }
 
-  /// Brings back what a key showed at a time.
+  /// Plans the restore of a key to its state at the given time.
   List<RestoreStep> at(ObjectKey key, List<Listed> history, Past past, long millis) {
     Optional<Departure> departure = past.departure().filter(Departure::existed);
     if (departure.isPresent()) {
@@ -74,8 +75,9 @@ record RestorePlanner(
     return arrived(history, old.getFirst(), past);
   }
 
-  /// The name had no file at that time, and one that existed then has moved here. That file gets
-  /// its content of that time, and is removed only when its former name has it.
+  /// Handles a key that had no file at the restore time, but to which an older file has since been
+  /// moved. That file is restored to its content at that time, and is removed from this key only
+  /// once its former name has that content.
   private List<RestoreStep> arrived(List<Listed> history, Listed version, Past past) {
     String from = formerName(past, version).orElseThrow();
     boolean deleted = new KeyHistory(history).trash().contains(version);
@@ -115,7 +117,7 @@ record RestorePlanner(
         new CopyBack(version.get(), key, !history.isEmpty() && !history.getFirst().deleteMarker()));
   }
 
-  /// Takes back what one account has done to a key.
+  /// Plans how to undo one account's changes to a key.
   List<RestoreStep> undo(ObjectKey key, List<Listed> history, Past past, AccountChanges changes) {
     changes.visit(key);
     if (changes.moved(key, past)) {
@@ -167,7 +169,9 @@ record RestorePlanner(
     return steps;
   }
 
-  /// @param then the version or delete marker to go back to; absent when the key had none
+  /// Plans the steps that bring a key to the wanted state.
+  ///
+  /// @param then the version or delete marker to return to, or empty if the key had none
   private List<RestoreStep> settle(List<Listed> history, Optional<Listed> then, Past past) {
     Listed current = history.getFirst();
     ObjectKey key = current.key();
@@ -195,7 +199,8 @@ record RestorePlanner(
     return unlessDestructive(key, history, wanted, delete ? new Remove(current) : new Leave());
   }
 
-  /// A new version replaces the null version, and a listing does not tell which one that is.
+  /// Returns the step, or a failure if it could destroy data. While versioning is suspended, a new
+  /// version replaces the null version, and a listing doesn't show which version that is.
   private List<RestoreStep> unlessDestructive(
       ObjectKey key, List<Listed> history, Optional<Listed> wanted, RestoreStep step) {
     return suspended
@@ -229,8 +234,8 @@ record RestorePlanner(
         && files.lost(List.of(now, selected.ref(wanted))).equals(List.of(now));
   }
 
-  /// Whether restoring a version would change nothing. A listing has no metadata, so two versions
-  /// with the same bytes are looked up.
+  /// Whether restoring a version would change nothing. Listings don't include metadata, so it is
+  /// fetched when the two versions have the same bytes.
   static boolean same(Files files, Selected selected, Listed current, Listed wanted) {
     Function<Listed, List<?>> description =
         version -> {

@@ -9,18 +9,19 @@ sealed interface RestoreStep {
   /// Makes an earlier version of the key the current one.
   record Restore(Listed version, Listed current) implements RestoreStep {}
 
-  /// Copies a version that has moved to another name.
+  /// Copies back a version that has been moved to another name.
   ///
-  /// @param replaces whether the key has a file
+  /// @param replaces whether the key currently has a file
   record CopyBack(ObjectRef version, ObjectKey key, boolean replaces) implements RestoreStep {}
 
   record Remove(Listed current) implements RestoreStep {}
 
-  /// Leaves a file that did not exist at that time.
+  /// Keeps a file that didn't exist at the restore time.
   record Leave() implements RestoreStep {}
 
-  /// Tells the person something.
+  /// Prints a message about a key.
   ///
-  /// @param fails whether the key does not become what was asked for
+  /// @param fails whether the key couldn't be restored as requested, which makes the message an
+  ///   error
   record Say(ObjectKey key, String text, boolean fails) implements RestoreStep {}
 }

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Shows one object.
+/// Shows the details of one object.
 public final class StatCommand implements Command {
   @Override
   public void define(Syntax syntax) {
@@ -84,7 +84,8 @@ public final class StatCommand implements Command {
     found.metadata().forEach((header, value) -> session.field("metadata", header + "=" + value));
   }
 
-  /// Only a cluster counts. The rest is worth showing also when it does not answer this.
+  /// Returns the file's request counts, which only a cluster keeps. A failure is ignored, because
+  /// the other details are still worth showing.
   private static Optional<FileOperations.Popularity> popularity(ObjectInfo found, Session session) {
     if (!session.access().leadsToCluster(session.home())) {
       return Optional.empty();

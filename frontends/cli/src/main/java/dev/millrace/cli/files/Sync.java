@@ -36,10 +36,11 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// One call of `sync`. It first copies everything that is missing or different. A second pass over
-/// both sides then finds what the target has and the source doesn't. It runs only when nothing
-/// failed, because an entry that could not be read may still exist. A file whose place is taken by
-/// a local folder, or the other way round, is downloaded after this pass has made room.
+/// One run of `sync`. The first pass copies everything that is missing or different. With
+/// `--delete`, a second pass over both sides removes what only the target has. That pass runs only
+/// if nothing failed, because an entry that couldn't be read may still exist. A download that is
+/// blocked by a local folder with the file's name, or by a file with a parent folder's name, waits
+/// until the second pass has removed the obstacle.
 final class Sync {
   private final Session session;
   private final dev.millrace.client.Files files;
@@ -203,8 +204,8 @@ final class Sync {
     report.removed(target.bucket(), listed.key());
   }
 
-  /// Copies from the store to the local folder. Fails with NO_SUCH_KEY when the source is empty,
-  /// because a mistyped name is more likely than the wish to empty the target.
+  /// Copies from the store to the local folder. Fails with NO_SUCH_KEY if the source is empty,
+  /// because that is more likely a typo than a request to empty the target.
   void down(ObjectName source, Path target) {
     if (!StoredListing.all(files, source.bucket(), source.path()).hasNext()) {
       throw Missing.prefix(source.toString(), source.bucket());
@@ -258,8 +259,8 @@ final class Sync {
     }
   }
 
-  /// Reports the downloads that are listed under another name, because they would otherwise be
-  /// deleted as files that the store doesn't have.
+  /// Reports downloaded files that the file system lists under a different name, because they would
+  /// otherwise be deleted as extra files.
   private void reportRewrittenNames(ObjectName source, Path target, TransferReport report) {
     var names = new LocalNames(target);
     sides(local(target), source)
@@ -276,8 +277,8 @@ final class Sync {
         });
   }
 
-  /// Whether a local folder is in the place of a stored file, or anything else in the place of a
-  /// folder above it.
+  /// Whether a download is blocked, because a local folder has the file's path or one of its parent
+  /// paths isn't a folder.
   private boolean isBlocked(FolderDiff.Step.Pair pair, Path target) {
     if (!delete
         || settings.dryRun()
@@ -310,7 +311,7 @@ final class Sync {
     download.makeLinks(report);
   }
 
-  /// Whether no link is on the way from `root` to `path`.
+  /// Whether none of the folders between `root` and `path` is a symbolic link.
   private static boolean isBelowFolders(Path path, Path root) {
     Path parent = path.getParent();
     return parent == null
@@ -318,7 +319,8 @@ final class Sync {
         || (!Files.isSymbolicLink(parent) && isBelowFolders(parent, root));
   }
 
-  /// Removes a folder if it has only folders. One with an excluded file stays.
+  /// Removes a folder tree that contains only folders. A tree that contains an excluded file is
+  /// kept.
   private static void removeEmptyFolders(Path folder) {
     if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
       return;
@@ -332,7 +334,8 @@ final class Sync {
     }
   }
 
-  /// Fails at a file that has appeared meanwhile, and keeps it.
+  /// Deletes a tree of empty folders. If a file has appeared in the meantime, this fails and the
+  /// file is kept.
   private static void deleteFolders(Path folder) throws IOException {
     try (Stream<Path> children = Files.list(folder)) {
       for (Iterator<Path> next = children.iterator(); next.hasNext(); ) {

@@ -176,7 +176,7 @@ public final class SyncCommand implements Command {
     return settle;
   }
 
-  /// Whether files go to the store. The local side is the one without `mr://`, or the one that
+  /// Whether the sync is an upload. The local side is the one without `mr://`, or else the one that
   /// exists on this machine.
   private static boolean goesUp(String source, String target, Session session) {
     boolean sourceStored = source.startsWith(ObjectName.SCHEME);

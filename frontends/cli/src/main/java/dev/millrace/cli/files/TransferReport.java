@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reports what `put`, `get` or `sync` does with each file, and the totals at the end. Thread-safe.
 public final class TransferReport implements AutoCloseable {
-  /// Which way the files go, with the words for it.
+  /// The direction of a transfer, with the verbs that the report uses for it.
   enum Direction {
     UPLOAD("stored ", "would store "),
     DOWNLOAD("read ", "would read ");
@@ -98,7 +98,8 @@ public final class TransferReport implements AutoCloseable {
     return new TransferReport(session, "sync", Direction.UPLOAD, false, session.json(), true);
   }
 
-  /// Makes a report for the downloads of a command whose standard output has another use.
+  /// Creates a report that prints only failures, for a command that uses standard output for
+  /// something else.
   public static TransferReport ofFailures(Session session) {
     return new TransferReport(session, "get", Direction.DOWNLOAD, false, false, false);
   }
@@ -138,7 +139,7 @@ public final class TransferReport implements AutoCloseable {
     say("wouldRead", direction.planned, bucket + "/" + listed.key());
   }
 
-  /// The object equals the local file, which is not stored again.
+  /// Records a local file that isn't uploaded, because the stored object is identical.
   synchronized void unchanged(LocalFile file, BucketName bucket, ObjectKey key) {
     unchangedCount++;
     showUploads();
@@ -153,18 +154,19 @@ public final class TransferReport implements AutoCloseable {
     }
   }
 
-  /// A local file equals its object, which is not downloaded again.
+  /// Records an object that isn't downloaded, because the local file is identical.
   synchronized void unchanged() {
     unchangedCount++;
   }
 
-  /// The bytes of the file were stored already, and the object got another time or mode.
+  /// Records an object whose bytes were already stored, and of which only the time or mode was
+  /// updated.
   synchronized void updated(LocalFile file, ObjectInfo version) {
     updatedCount++;
     newVersion("updated", file.path().toString(), version);
   }
 
-  /// The bytes of a local file are unchanged, and it got another time or mode.
+  /// Records a local file of which only the time or mode was updated.
   synchronized void updated(Path target) {
     updatedCount++;
     if (asJson) {
@@ -199,7 +201,7 @@ public final class TransferReport implements AutoCloseable {
     return failedCount;
   }
 
-  /// Prints the totals. An upload of which every file failed has none.
+  /// Prints the totals, unless this was an upload in which every file failed.
   synchronized void summarise() {
     progress.close();
     boolean allFailed =

@@ -21,13 +21,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
-/// Stores local bytes, and distinguishes failures of the file from failures of the store.
+/// Uploads local files and streams, and distinguishes local read failures from failures of the
+/// store.
 public final class Uploads {
   private final Files files;
   private final StopSignal stop;
   private final boolean requireFull;
 
-  /// @param requireFull whether a file is refused when it can't have all its copies
+  /// @param requireFull whether to fail an upload unless all of its copies can be written
   public Uploads(Session session, boolean requireFull) {
     this.files = session.files();
     this.stop = session.stop();

@@ -186,7 +186,7 @@ final class WatchReporter {
     retryInterval = Optional.of(IDLE_INTERVAL);
     if (!warned) {
       warned = true;
-      // A server of an earlier release answers the unknown route with INVALID_ARGUMENT.
+      // An older server responds to the unknown route with INVALID_ARGUMENT.
       String reason =
           failure.code() == ErrorCode.INVALID_ARGUMENT
               ? "that needs release 0.7.0 or later: upgrade the server"

@@ -58,7 +58,7 @@ final class WatchUploads {
       Comparator.comparing((Due due) -> due.file().modified())
           .thenComparingInt(due -> -FileRoles.folder(due.path()).length());
 
-  /// Is told of activity, from any thread.
+  /// Receives notifications of activity, on any thread.
   interface Listener {
     void progressed();
 
@@ -295,8 +295,9 @@ final class WatchUploads {
       return entry.describes(file) && (trusted || hasDigest(entry.etag()));
     }
 
-    /// Size and time are enough only for a file that the watcher doesn't know, and whose change
-    /// time is before the upload. A wrong clock costs a needless digest at worst.
+    /// Whether the stored file has the same content as the local one. Size and time are trusted
+    /// only for a file that isn't in the history and whose change time precedes the upload. At
+    /// worst, a wrong clock causes an unnecessary hash.
     private boolean hasSameBytes(Listed listed) {
       boolean trusted =
           options.upload().byTime()

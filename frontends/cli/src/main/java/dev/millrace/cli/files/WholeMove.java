@@ -66,7 +66,8 @@ final class WholeMove {
         .flag("With --whole, show what would happen without moving anything", DRY_RUN);
   }
 
-  /// Refuses the options that need `--whole`. A plain move would ignore them, and replace files.
+  /// Rejects the options that require `--whole`. A plain move would ignore them and overwrite
+  /// files.
   static void refuseOptions(Arguments arguments) {
     if (Stream.of(CONFLICTS, MERGE, LEAVE_RIGHTS, YES, DRY_RUN).anyMatch(arguments::flag)) {
       throw new UsageException(
@@ -110,7 +111,8 @@ final class WholeMove {
     report(move(request));
   }
 
-  /// A name stands for its file and its folder, or with wildcards for each file that matches.
+  /// Returns the renames for one source. A name selects both the file and the folder with that
+  /// name, and a wildcard selects each matching file.
   private List<Renamed> renames(ObjectName source, ObjectName target, SelectionOptions options) {
     Files files = session.files();
     Selected selected = Selected.of(files, source, options, true);
@@ -145,8 +147,8 @@ final class WholeMove {
         .anyMatch(it -> scope.covers(KeyScope.of(scope.bucket(), it.key())));
   }
 
-  /// Where a selection puts a file or a folder. It places only keys, so a folder is placed by a key
-  /// in it.
+  /// Works out the destination of a file or folder. A selection can only map keys, so a folder is
+  /// mapped through a dummy key inside it.
   static Renamed rename(KeyScope from, KeySelection selection, ObjectName target) {
     String probe = from.folder() ? "x" : "";
     String place = selection.at(target.path(), from.path() + probe);

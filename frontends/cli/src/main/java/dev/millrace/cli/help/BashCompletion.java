@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The script that completes command lines in bash. It has tables made from the [Manual], and a
-/// function that reads them. It asks a running node for buckets and keys, and completes none
-/// without a running node.
+/// Generates the bash completion script, which consists of tables built from the [Manual] and a
+/// function that reads them. Buckets and keys are completed only while a node is running, because
+/// the script asks the node for them.
 public final class BashCompletion {
   private static final String HEAD =
       """
@@ -191,7 +191,8 @@ public final class BashCompletion {
 
   private static List<String> kinds(String label) {
     Set<WordKind> kinds = WordKind.of(label);
-    // Programs come first. The function finds their end by the blank after them.
+    // Programs must come first, because the script removes `programs ` by matching the space after
+    // it.
     List<String> words = new ArrayList<>();
     if (kinds.remove(WordKind.PROGRAMS)) {
       words.add(WordKind.PROGRAMS.word());

@@ -11,9 +11,9 @@ public final class ManPage {
 
   private ManPage() {}
 
-  /// The page.
+  /// Renders the man page.
   ///
-  /// @param date for example 2026-11-21
+  /// @param date the page's date, such as 2026-11-21
   public static String of(Manual manual, String version, String date) {
     ManPage man = new ManPage();
     man.page.append(".TH MILLRACE 1 ").append(date).append(' ');

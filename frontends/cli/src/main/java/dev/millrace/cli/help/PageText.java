@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// Formats help pages as text for a terminal. Only the list of commands explains the options of all
-/// commands.
+/// Formats help pages as text for a terminal. The global options are explained only on the page
+/// that lists all commands.
 public final class PageText {
   private static final int WIDTH = 100;
 

@@ -6,7 +6,7 @@ import java.util.List;
 ///
 /// @param usage for example `compress [--level 1..19] [--format zstd|gzip]`
 /// @param example what to type after `millrace run`
-/// @param words the words before the inputs; the long name of each is its label
+/// @param words the positional arguments before the inputs, each with its label as the long name
 public record ProgramPage(
     String name,
     String usage,
@@ -14,7 +14,7 @@ public record ProgramPage(
     String example,
     List<OptionLine> words,
     List<OptionLine> options) {
-  /// The most characters of its summary.
+  /// The maximum length of the one-line summary.
   private static final int SUMMARY_CHARS = 90;
 
   public ProgramPage {
@@ -22,7 +22,7 @@ public record ProgramPage(
     options = List.copyOf(options);
   }
 
-  /// The possible words before the inputs.
+  /// Returns the literal values that the positional arguments accept, for shell completion.
   List<String> choices() {
     return words.stream().flatMap(word -> WordKind.choices(word.longName()).stream()).toList();
   }

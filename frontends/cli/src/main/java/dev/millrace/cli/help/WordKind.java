@@ -15,7 +15,7 @@ enum WordKind {
   PROGRAMS("PROGRAM"),
   COMMANDS("COMMAND");
 
-  /// The words in a label that mean this kind.
+  /// A regular expression for the placeholders in a usage label that stand for this kind.
   private final String labels;
 
   WordKind(String... labels) {
@@ -27,7 +27,7 @@ enum WordKind {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// The kinds that a label such as `[PROGRAM [ARGS]] INPUT…` names in capitals.
+  /// Returns the kinds of the uppercase placeholders in a label such as `[PROGRAM [ARGS]] INPUT…`.
   static Set<WordKind> of(String label) {
     List<String> names = List.of(label.split("[^A-Z]+", -1));
     Set<WordKind> kinds = EnumSet.noneOf(WordKind.class);
@@ -39,7 +39,7 @@ enum WordKind {
     return kinds;
   }
 
-  /// The words in a label such as `restore|rebuild` that are typed as they are.
+  /// Returns the literal (lowercase) words in a label such as `restore|rebuild`.
   static List<String> choices(String label) {
     return Arrays.stream(label.split("[^a-zA-Z0-9-]+", -1))
         .filter(word -> word.matches("[a-z][a-z0-9-]*"))

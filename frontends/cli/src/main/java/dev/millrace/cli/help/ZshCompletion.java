@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The script that completes command lines in zsh. It has specifications for `_arguments`, made
-/// from the [Manual]. It asks a running node for buckets and keys, and completes none without a
-/// running node.
+/// Generates the zsh completion script, which consists of `_arguments` specifications built from
+/// the [Manual]. Buckets and keys are completed only while a node is running, because the script
+/// asks the node for them.
 public final class ZshCompletion {
   private static final String HEAD =
       """
@@ -134,7 +134,8 @@ public final class ZshCompletion {
         .toList();
   }
 
-  /// The zsh action that completes a word with this label; a blank for none.
+  /// Returns the zsh action that completes an argument with this label, or a space if there is
+  /// none.
   private static String action(String label) {
     Set<WordKind> kinds = WordKind.of(label);
     List<String> choices = WordKind.choices(label);

@@ -37,7 +37,7 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
 final class Flattener {
   static final int MAX_LAYERS = 500;
 
-  /// The uncompressed size of all layers together. A worker unpacks no more than this.
+  /// The limit on the total uncompressed size of all layers. A worker unpacks no more than this.
   static final long MAX_BYTES = 32 * ByteUnits.GIB;
 
   private static final int PERMISSIONS = 0777;
@@ -186,7 +186,8 @@ final class Flattener {
     }
   }
 
-  /// A worker owns all files, so it must be able to read them and to empty every folder.
+  /// Builds a tar header. The worker will own all files, so the mode always lets the owner read
+  /// files and empty folders.
   private static TarArchiveEntry header(String path, Inode inode, long sizeBytes) {
     boolean folder = inode.type() == EntryType.FOLDER;
     byte flag =
@@ -221,7 +222,7 @@ final class Flattener {
     }
   }
 
-  /// The uncompressed bytes of a layer. A failure to read them is thrown as a refusal.
+  /// Streams the uncompressed bytes of a layer. A read failure is reported as a damaged image.
   private final class LayerInput extends BlockInput {
     private final MessageDigest compressed = Digests.sha256();
     private final MessageDigest uncompressed = Digests.sha256();

@@ -38,7 +38,7 @@ public final class ImageImport {
   public static final List<String> PLATFORMS =
       ImageInfo.ARCHITECTURES.stream().map(architecture -> "linux/" + architecture).toList();
 
-  /// The uncompressed size of an archive, which may hold several images.
+  /// The limit on the uncompressed size of an archive, which may hold several images.
   private static final long MAX_ARCHIVE_BYTES = 2 * Flattener.MAX_BYTES;
 
   /// A SIF file has this text after its launch script of 32 bytes.
@@ -69,8 +69,8 @@ public final class ImageImport {
     this.platform = platform.orElseGet(() -> "linux/" + workersArchitecture(session));
   }
 
-  /// This machine may differ from the workers, as a Mac with an ARM processor does. Its own
-  /// architecture is therefore only the last resort.
+  /// Returns the workers' CPU architecture. This machine's architecture is only the last resort,
+  /// because it may differ, for example on a Mac with an ARM processor.
   private static String workersArchitecture(Session session) {
     List<String> known =
         Failures.emptyOn(

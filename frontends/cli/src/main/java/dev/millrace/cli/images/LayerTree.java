@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// `usr/lib/a.so`, and the whiteout `lib/.wh.b.so` deletes `usr/lib/b.so`. A whiteout hides only
 /// what earlier layers created, so each name remembers the last layer that wrote at or below it.
 final class LayerTree {
-  /// Counts the entries of all layers, and the folders that they imply.
+  /// The limit on the entries of all layers, including the folders that they imply.
   static final int MAX_ENTRIES = ImageSettings.MAX_ENTRIES;
 
   /// Leaves room for the folder in which a worker unpacks the image, within Linux's 4,096 bytes.
@@ -45,8 +45,8 @@ final class LayerTree {
 
   private static final Inode IMPLIED_FOLDER = new Inode(EntryType.FOLDER, 0755, 0, "", -1, -1);
 
-  /// What a name refers to. Hard links share one, and so keep the old content when another of the
-  /// names is replaced or deleted.
+  /// The file, folder or link that a name refers to. Hard links share an inode, so they keep the
+  /// old content when one of the other names is replaced or deleted.
   ///
   /// @param layer the layer that holds the content
   /// @param position the number of entries before the content in that layer

@@ -11,11 +11,11 @@ import dev.millrace.client.Explanation;
 import dev.millrace.model.JobId;
 import dev.millrace.model.ObjectInfo;
 
-/// A stored object that is the answer of a job.
+/// A stored file that is the result of a job, together with that job's ID.
 record Answer(ObjectInfo version, JobId job) {
-  /// Finds the object that was named on the command line.
+  /// Looks up the result named on the command line.
   ///
-  /// @throws MillraceException NO_SUCH_JOB when no job made it
+  /// @throws MillraceException NO_SUCH_JOB if the file wasn't produced by a job
   static Answer find(Arguments arguments, Session session) {
     ObjectName name = ObjectName.parse(arguments.word(0));
     ObjectInfo version = session.files().stat(name.ref(arguments.version()));
@@ -28,9 +28,9 @@ record Answer(ObjectInfo version, JobId job) {
     return new Answer(version, version.producer().get());
   }
 
-  /// Explains where the answer comes from.
+  /// Returns the job and the inputs that produced this result.
   ///
-  /// @throws MillraceException NO_SUCH_JOB when the record of its job was deleted
+  /// @throws MillraceException NO_SUCH_JOB if the job's record was deleted
   Explanation explain(Session session, int mostInputs) {
     try {
       return OwnInputs.explain(session.jobs(), version, mostInputs);
@@ -39,7 +39,7 @@ record Answer(ObjectInfo version, JobId job) {
     }
   }
 
-  /// The failure for a missing job record. It also names the object.
+  /// Returns the error for a missing job record, with the result's name in the message.
   MillraceException forgotten(MillraceException cause) {
     return new MillraceException(
         ErrorCode.NO_SUCH_JOB,

@@ -7,16 +7,18 @@ import dev.millrace.cli.local.PathNames;
 import dev.millrace.model.ObjectKey;
 import java.nio.file.Path;
 
-/// The keys of copies of local inputs: `ID/folder/file`, where the id, without a slash,
-/// distinguishes the copy from others, and the rest is the path of the file, for people. What came
-/// by standard input has the id alone.
+/// Builds the keys under which local job inputs are uploaded. A key has the form `ID/folder/file`:
+/// the ID contains no slash and distinguishes this copy from others, and the rest is the local
+/// path, for people to read. The key for standard input is the ID alone.
 final class CopyKey {
-  /// A gateway puts the id of a user's account before the key.
+  /// Leaves space for the account ID that a gateway prepends to the key.
   private static final int MAX_BYTES = Limits.KEY_BYTES - 64;
 
   private CopyKey() {}
 
-  /// @param file absolute; of a path that is too long for a key the last names are kept
+  /// Returns the key for a copy of a local file.
+  ///
+  /// @param file an absolute path. If it is too long for a key, its leading folders are dropped
   static ObjectKey of(String id, Path file) {
     String path = PathNames.slashed(file);
     if (!path.startsWith("/")) {
@@ -29,7 +31,7 @@ final class CopyKey {
     return new ObjectKey(id + path);
   }
 
-  /// What was copied; the id where it had no path.
+  /// Returns the local path in a copy's key, or the ID if the key has no path.
   static String name(ObjectKey copy) {
     String key = copy.value();
     return key.substring(Math.max(0, key.indexOf('/')));

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/// The options of `run` that say how the input of a shell command is cut.
+/// The options of `run` that control how a shell command's input is split into pieces.
 final class CutOptions {
   static final String KEEP_HEADER = "--keep-header";
   static final String HEADER_PREFIX = "--header-prefix";
@@ -45,7 +45,9 @@ final class CutOptions {
             KEEP_HEADER);
   }
 
-  /// @param option has each run read one whole file
+  /// Returns the setting for unsplit inputs, and rejects conflicting options.
+  ///
+  /// @param option the option that makes each task read one whole file
   private static Cut whole(Arguments arguments, String option) {
     for (String other : ALL) {
       boolean joinsAnswers =

@@ -21,19 +21,21 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Divides a request with `--each` that is too large for one job. The outputs of a job appear in
-/// one entry of the catalog's log, which limits their number and their names.
+/// Splits an `--each` request that is too large for one job into several jobs. A job publishes its
+/// outputs in a single catalog log entry, which limits their number and the total length of their
+/// names.
 final class EachBatches {
-  /// Names of the inputs and outputs of one batch: half of what a job may have of either.
+  /// The limit on the total length of a batch's input or output names: half of what a job allows
+  /// for either.
   private static final long NAME_BYTES = 4 * ByteUnits.MIB;
 
   private record Input(ObjectRef ref, String label) {}
 
   private EachBatches() {}
 
-  /// Requests that have each input once, with its present version.
+  /// Returns requests that together contain each input exactly once, pinned to its current version.
   ///
-  /// @throws UsageException when an output would replace another one, or an input
+  /// @throws UsageException if an output would overwrite another output or an input
   static List<JobRequest> of(JobRequest whole, Files files) {
     List<Input> inputs = inputs(whole, files);
     checkOutputs(whole, inputs);
@@ -60,7 +62,7 @@ final class EachBatches {
     return batches;
   }
 
-  /// Each main input with those of its companions that are among the inputs.
+  /// Groups each main input with its companion files, where those are among the inputs.
   private static List<List<Input>> groups(List<Input> inputs, CompanionRule companions) {
     Map<String, Input> byLabel =
         inputs.stream().collect(Collectors.toMap(Input::label, input -> input));
@@ -93,7 +95,8 @@ final class EachBatches {
     return inputs;
   }
 
-  /// The node checks this too, but only within one job.
+  /// Rejects outputs that collide with an input or with each other. The node checks this too, but
+  /// only within one job.
   private static void checkOutputs(JobRequest whole, List<Input> inputs) {
     Set<String> read =
         inputs.stream()

@@ -37,18 +37,18 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// A local folder that gets one output for each input.
+/// The local output folder of `run --each`, which receives one output per input.
 ///
-/// The job writes them among the copies of local files, under a prefix that is the same when the
-/// command is repeated. So the node knows which outputs are up to date. Then those are downloaded
-/// that the folder lacks, and the [WrittenFiles] that are outdated are removed.
+/// The job writes its outputs to the bucket for uploaded inputs, under a prefix that stays the same
+/// when the command is repeated, so the node can tell which outputs are up to date. The outputs
+/// that the folder lacks are then downloaded, and outdated [WrittenFiles] are removed.
 final class EachOutputs implements RunOutput {
   private final Path folder;
   private final KeyFolder target;
   private final ObjectName stored;
   private final InputNames inputs;
 
-  /// The name of the input of each output.
+  /// Maps each output to the name of its input.
   private final Map<String, String> outputs;
 
   private final boolean files;
@@ -71,7 +71,7 @@ final class EachOutputs implements RunOutput {
     this.prune = prune;
   }
 
-  /// The folder that `-o` names; absent when it is in the store.
+  /// Returns the local folder given with `-o`, or empty if the output is in the store.
   static Optional<Path> localFolder(Optional<String> typed, Session session) {
     if (typed.isEmpty() || typed.get().equals("-")) {
       throw new UsageException(
@@ -80,9 +80,9 @@ final class EachOutputs implements RunOutput {
     return typed.filter(word -> !word.startsWith(ObjectName.SCHEME)).map(session::path);
   }
 
-  /// Creates the folder, unless an output would be an input.
+  /// Creates the folder, after checking that no output would also be an input.
   ///
-  /// @param files whether the program's own answer consists of files
+  /// @param files whether the program's result for each input is a set of files
   static EachOutputs open(
       Path folder,
       Program program,
@@ -122,20 +122,21 @@ final class EachOutputs implements RunOutput {
     download(jobs.progress(id).job().spec().outputKey() + "/", session);
   }
 
-  /// Notes that a job has failed. From then on, an output without files may be that of a failed
-  /// input, whose earlier files stay.
+  /// Records that a job has failed. From then on, an output with no files may belong to a failed
+  /// input, so its earlier files are kept.
   void jobFailed() {
     someFailed = true;
   }
 
-  /// @param prefix as the node has it: a gateway puts the account before it
+  /// @param prefix the output prefix as the node stores it, including the account ID that a gateway
+  ///   prepends
   private void download(String prefix, Session session) {
     Map<Written, Listed> current = current(prefix, session);
     WrittenFiles written = new WrittenFiles(LocalInputs.real(folder), session);
     current.keySet().forEach(written::add);
     removeOutdated(written, current.keySet());
     handleOrphans(written, session);
-    written.save(); // first, so that an interrupted download leaves no unknown file
+    written.save(); // Save first, so an interrupt leaves no untracked file.
     var names = new LocalNames(folder);
     FolderDownload download = new FolderDownload(session, target);
     try (TransferReport report = TransferReport.ofFailures(session);
@@ -149,7 +150,7 @@ final class EachOutputs implements RunOutput {
     }
   }
 
-  /// The files that the node has for the present inputs, in the order of keys.
+  /// Returns the stored output files of the current inputs, in key order.
   private Map<Written, Listed> current(String prefix, Session session) {
     Map<Written, Listed> current = new LinkedHashMap<>();
     StoredListing listing = StoredListing.all(session.files(), stored.bucket(), prefix);
@@ -186,7 +187,8 @@ final class EachOutputs implements RunOutput {
     }
   }
 
-  /// An earlier output stays when it is an input of this command.
+  /// Returns the selected earlier outputs that may be removed. An output that is now an input of
+  /// this command is kept.
   private List<Written> removable(WrittenFiles written, Predicate<Written> selected) {
     return written.existing(
         selected.and(file -> !inputs.has(PathNames.slashed(written.place(file)))));

@@ -25,12 +25,12 @@ import java.util.Optional;
 public final class ExecutableOptions {
   public static final String EXEC = "--exec";
 
-  /// This option is also for instructions.
+  /// Also applies to instructions (built-in programs and plug-ins).
   static final String UNPACK = "--unpack";
 
   static final String OUTPUT_EXTENSION = "--output-extension";
 
-  /// This option is also for instructions.
+  /// Also applies to instructions.
   static final String MAX_OUTPUT = "--max-output";
 
   static final String AS_FILE = "--as-file";
@@ -167,15 +167,15 @@ public final class ExecutableOptions {
     return arguments.value(EXEC).isPresent();
   }
 
-  /// Refuses the options of shell commands, except for the `shared` ones, which the program takes
-  /// too.
+  /// Rejects the options that require `--exec`, except for the `shared` ones, which the chosen
+  /// program also accepts.
   void refuseWithoutCommand(List<String> shared) {
     String message = "option '%s' works only with --exec: add --exec or remove the option";
     arguments.refuse(CutOptions.ALL, message);
     arguments.refuse(REST.stream().filter(option -> !shared.contains(option)).toList(), message);
   }
 
-  /// Whether the answer consists of files.
+  /// Whether the result is a set of files (`--files`).
   boolean files() {
     boolean files = arguments.flag("--files");
     if (files && arguments.value("--reduce").isPresent()) {
@@ -185,7 +185,8 @@ public final class ExecutableOptions {
     return files;
   }
 
-  /// The program without what has to be stored or looked up first.
+  /// Builds the program without its shipped files and environment, which must first be uploaded or
+  /// looked up.
   Executable bareProgram() {
     String command = arguments.value(EXEC).orElseThrow();
     Cut cut = CutOptions.cut(arguments);
@@ -193,7 +194,8 @@ public final class ExecutableOptions {
         new Executable(command, cut, arguments.value("--reduce"), files(), List.of(), settings()));
   }
 
-  /// The program, with its environment. Stores the files that are shipped.
+  /// Builds the complete program, which involves looking up its environment and uploading the files
+  /// to ship.
   Executable program(Session session) {
     Executable bare = bareProgram();
     Optional<ObjectRef> environment =
@@ -246,7 +248,7 @@ public final class ExecutableOptions {
     return new WithFiles(name.bucket(), name.path());
   }
 
-  /// Reads the options of a job. A limit that is not given is that of `usual`.
+  /// Reads the job's options, taking any limit that isn't given from `usual`.
   JobOptions options(TaskLimits usual) {
     TaskLimits limits =
         UsageException.parsing(() ->
@@ -266,7 +268,7 @@ public final class ExecutableOptions {
     return new JobOptions(limits, arguments.flag("--unsandboxed"), Priority.NORMAL);
   }
 
-  /// Reads the options for an instruction. Of the limits it has only the one on its output.
+  /// Reads the job options for an instruction. The only limit that can be set is the output size.
   JobOptions ofInstruction() {
     if (arguments.values(MAX_OUTPUT).size() > 1) {
       throw new UsageException("option '" + MAX_OUTPUT + "' is given twice: use only one of them");

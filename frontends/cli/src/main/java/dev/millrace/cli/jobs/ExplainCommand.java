@@ -13,7 +13,7 @@ import dev.millrace.model.image.ImageInfo;
 import java.time.ZoneId;
 import java.util.Optional;
 
-/// Shows where a job's answer comes from.
+/// Shows which job and inputs produced a result.
 public final class ExplainCommand implements Command {
   @Override
   public void define(Syntax syntax) {

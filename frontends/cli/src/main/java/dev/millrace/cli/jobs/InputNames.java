@@ -23,15 +23,15 @@ final class InputNames {
     names.add(name);
   }
 
-  /// Notes that all files of a selection are inputs.
+  /// Records that every file in a selection is an input.
   ///
-  /// @param head what their names have before the selected key
+  /// @param head the text that precedes the key in the files' full names
   void addSelection(String head, KeySelection selection) {
     selections.add(
         name -> name.startsWith(head) && selection.selects(name.substring(head.length())));
   }
 
-  /// The name of the main input of each output.
+  /// Maps each output to the name of its main input.
   Map<String, String> byOutput(Program program) {
     Predicate<String> main = program.settings().companions().mainAmong(byLabel.keySet());
     Map<String, String> byOutput = new HashMap<>();
@@ -47,7 +47,7 @@ final class InputNames {
     return names.contains(name);
   }
 
-  /// Whether a file with this name would be an input, and is not.
+  /// Whether the name matches one of the selections but isn't among the inputs.
   boolean lacks(String name) {
     return !has(name) && selections.stream().anyMatch(selection -> selection.test(name));
   }

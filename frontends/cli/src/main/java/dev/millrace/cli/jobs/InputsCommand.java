@@ -70,7 +70,7 @@ public final class InputsCommand implements Command {
     }
   }
 
-  /// All versions, because each counts for a quota.
+  /// Lists all versions of the uploaded copies, because each version counts towards the quota.
   private static Stream<Copy> copies(Session session, BucketName bucket) {
     var request = new ListRequest(bucket, "", "", true, Optional.empty(), Limits.PAGE_ENTRIES);
     var listing = new StoredListing(session.files(), request);
@@ -80,8 +80,9 @@ public final class InputsCommand implements Command {
         .map(listed -> new Copy(bucket, listed));
   }
 
-  /// The shipped files that nothing needs. Those of a Python session share a folder, and its later
-  /// jobs need more of them than its present ones do.
+  /// Returns the shipped files that no rule or unfinished job needs. Files are kept by folder,
+  /// because a Python session's files share one, and its later jobs need more of them than its
+  /// current ones do.
   private static Stream<Copy> unusedShipped(Session session) {
     List<Copy> shipped = copies(session, BucketName.PROGRAMS).toList();
     if (shipped.isEmpty()) {
@@ -110,7 +111,7 @@ public final class InputsCommand implements Command {
     return shipped.stream().filter(copy -> !used.contains(group(copy.listed().key())));
   }
 
-  /// The first name of a key, without the account's id that a gateway puts before it.
+  /// Returns the first path segment of a key, without the account ID that a gateway prepends.
   private static String group(ObjectKey key) {
     return key.value().replaceAll("(?s)^\\w+:|/.*", "");
   }
@@ -166,7 +167,7 @@ public final class InputsCommand implements Command {
             + ByteUnits.format(bytes.get()));
   }
 
-  // Another command has removed it already, which is fine.
+  // Destroys a copy. Returns false if another command has already removed it.
   private static boolean destroyed(Files files, Copy copy) {
     return Failures.tolerating(
         Set.of(ErrorCode.NO_SUCH_KEY, ErrorCode.NO_SUCH_VERSION),

@@ -41,14 +41,15 @@ public final class JobText {
     return progress.piecesDone() + " of " + Printable.count(progress.piecesTotal(), "task");
   }
 
-  /// The remark on a job's progress bar: the resources that are not limited, and the tasks.
+  /// Returns the note shown on a job's progress bar: any resources that aren't limited, and the
+  /// task count.
   static String note(JobProgress progress) {
     return progress.notLimited().isEmpty()
         ? pieces(progress)
         : notLimited(progress) + " not limited, " + pieces(progress);
   }
 
-  /// What the progress line of a job in a cluster says, the most important first.
+  /// Returns the details for the progress line of a cluster job, most important first.
   static List<String> facts(JobProgress progress, JobSpread spread) {
     List<String> facts = new ArrayList<>();
     spread.waiting().ifPresent(why -> facts.add("waiting: " + why));
@@ -56,7 +57,8 @@ public final class JobText {
     if (progress.stage() > 0) {
       facts.add("stage " + progress.stage());
     }
-    // When all is read, nothing says how long the programs go on.
+    // Once all input has been read, there is no way to estimate how long the programs will
+    // continue.
     if (progress.remaining().filter(left -> left.millis() > 0).isPresent()) {
       facts.add(remainingRange(progress) + " left");
     }

@@ -43,7 +43,8 @@ final class JobWatch implements AutoCloseable {
     this.thread = Thread.ofPlatform().daemon().name("job-watch").start(this::watch);
   }
 
-  /// Cancels a job for which no one waits any more, or says that it may still run.
+  /// Cancels a job that the command no longer waits for. If that fails, warns that the job may
+  /// still be running.
   static void cancel(Jobs jobs, JobId id, Session session) {
     try {
       jobs.cancel(id);
@@ -71,7 +72,7 @@ final class JobWatch implements AutoCloseable {
         show(now);
       }
     } catch (MillraceException e) {
-      // The code that receives the answer gets the same failure and reports it.
+      // The code that receives the job's result gets the same failure and reports it.
       closed = true;
     }
   }
@@ -89,11 +90,12 @@ final class JobWatch implements AutoCloseable {
         now.stall().orElseGet(() -> JobText.note(now)));
   }
 
-  /// A wait for room can take hours, so it is told also where no progress is shown.
+  /// Reports that the job is waiting for capacity. This can take hours, so it is printed even if
+  /// progress isn't shown.
   private void tellOfWait(String why) {
     if (!toldOfWait && why.startsWith(JobSpread.NO_ROOM)) {
       toldOfWait = true;
-      progress.close(); // ends the line of the bar, which begins again below
+      progress.close(); // Ends the bar's line. The bar restarts below.
       session.remark(
           "job "
               + id

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /// Lists jobs.
 public final class JobsCommand implements Command {
-  /// The newest jobs that the table shows without `--all`.
+  /// How many of the newest jobs the table shows without `--all`.
   private static final int NEWEST = 1000;
 
   @Override

@@ -22,7 +22,7 @@ import java.util.Set;
 
 /// The files in the local folders that are inputs of a job.
 final class LocalInputs {
-  /// The most inputs of a job.
+  /// The maximum number of inputs per job.
   private static final int MAX_FILES = 100_000;
 
   private final Session session;
@@ -38,14 +38,14 @@ final class LocalInputs {
     this.filter = filter;
   }
 
-  /// Takes note of a file that is an input by itself.
+  /// Records a file that was given directly as an input.
   void addFile(Path file) {
     namedFiles.add(real(file));
   }
 
-  /// Reads a folder, and follows links as a program would that opens the files.
+  /// Scans a folder, following symbolic links as a program that opens the files would.
   ///
-  /// @param emptyToo whether the empty folders in it are inputs
+  /// @param emptyToo whether empty subfolders are inputs too
   void addFolder(String word, boolean emptyToo) {
     List<String> empty = new ArrayList<>();
     Path root = session.path(word);
@@ -57,7 +57,7 @@ final class LocalInputs {
         case LocalTree.Found.Skipped(Path path, String why) -> {
           if (emptyToo && why.equals(LocalTree.EMPTY_FOLDER)) {
             empty.add(PathNames.slashed(root.relativize(path)) + "/");
-          } else if (!path.equals(root)) { // The error below says that.
+          } else if (!path.equals(root)) { // An empty root is reported below.
             skip(path, why);
           }
         }
@@ -88,12 +88,12 @@ final class LocalInputs {
     session.remark(PathNames.shown(path) + ": " + why + ": skipped");
   }
 
-  /// The files of a folder that was added; none for any other word.
+  /// Returns the files in a folder that was added, or an empty list for any other argument.
   List<LocalTree.Found.File> under(String word) {
     return byWord.getOrDefault(word, List.of());
   }
 
-  /// The files that a folder stands for, by their paths below its real path.
+  /// Returns a selection that matches the folder's input files by their paths under its real path.
   KeySelection selection(String word) {
     String root = PathNames.slashed(real(session.path(word)));
     return KeySelection.literal(
@@ -127,7 +127,7 @@ final class LocalInputs {
     }
   }
 
-  /// The path without links, as far as it exists.
+  /// Resolves the symbolic links in the part of the path that exists.
   static Path real(Path path) {
     try {
       return path.toRealPath();

@@ -28,7 +28,7 @@ final class LogEcho implements AutoCloseable {
     Consumer<LogLine> sink =
         line -> LogText.print(line, text -> Session.errorLine(session.terminal(), text));
     try {
-      // The runs of a cancelled job may still print something.
+      // The tasks of a cancelled job may still print something.
       reader.follow(sink, () -> !closed || session.jobs().progress(id).job().state().ended());
       reader.read(sink);
     } catch (MillraceException e) {

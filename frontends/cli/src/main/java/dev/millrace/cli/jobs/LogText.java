@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 final class LogText {
   private LogText() {}
 
-  /// Prints a line after its input, such as `[reads/a.fastq] aligned 10%`.
+  /// Prints a log line prefixed with its input, such as `[reads/a.fastq] aligned 10%`.
   static void print(LogLine line, Consumer<String> out) {
     String prefix =
         "["

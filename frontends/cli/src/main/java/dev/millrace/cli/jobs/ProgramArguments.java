@@ -17,16 +17,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Separates the words after an instruction's name into its arguments, the inputs, and the options
-/// of `run`. It reads options as the instruction will read them. So it knows that the value of an
-/// option is not a file, also when only the standard tool has the option. Then the user is told
-/// what to type before any file is read. Use it only once, from one thread.
+/// Separates the words after an instruction's name into the instruction's arguments, its inputs,
+/// and the options of `run`. Options are parsed as the instruction will parse them, so an option's
+/// value is never mistaken for a file, even if only the corresponding standard tool has that
+/// option. In that case, the user is told what to type instead before any file is read. An instance
+/// is used once, from one thread.
 final class ProgramArguments {
   private final InstructionInfo program;
   private final KnownOptions known;
   private final List<String> words;
 
-  /// The words that are expected next, before the inputs.
+  /// The positional arguments that are still expected before the inputs.
   private final List<Option> expected;
 
   private final boolean patternGiven;
@@ -46,7 +47,9 @@ final class ProgramArguments {
     this.expected = patternGiven ? new ArrayList<>() : new ArrayList<>(before(program));
   }
 
-  /// @throws UsageException for an option that the instruction does not have, or its value
+  /// Sorts the words into arguments, inputs and options.
+  ///
+  /// @throws UsageException if the instruction doesn't support an option or its value
   static RunArguments sort(List<String> words, InstructionInfo program) {
     return new ProgramArguments(words, program).sort();
   }
@@ -55,7 +58,8 @@ final class ProgramArguments {
     return program.options().stream().filter(option -> option.use() == Use.WORD).toList();
   }
 
-  /// Words that may stand before the inputs and are not files.
+  /// Returns the values of optional positional arguments, which may precede the inputs and aren't
+  /// files.
   static List<String> optionalChoices(InstructionInfo program) {
     return before(program).stream()
         .filter(word -> !word.usual().isEmpty())
@@ -108,9 +112,9 @@ final class ProgramArguments {
     return sorted;
   }
 
-  /// Whether an option that the program and `run` both have belongs to the program. In `grep -o
-  /// PATTERN INPUT -o OUT` the first `-o` does. When an option contains the pattern, every `-o`
-  /// before the inputs does.
+  /// Whether an option that both the program and `run` accept belongs to the program here. In `grep
+  /// -o PATTERN INPUT -o OUT`, the first `-o` is the program's. If the pattern is given by an
+  /// option, every `-o` before the inputs is the program's.
   private boolean isPrograms(String word) {
     return program.options().stream().anyMatch(option -> option.typed().contains(word))
         && (patternGiven ? inputs.isEmpty() : !expected.isEmpty());
@@ -128,8 +132,8 @@ final class ProgramArguments {
     }
   }
 
-  /// Uses the word as the next expected one. Skips an expected word that may be left out, when this
-  /// is not one of its choices.
+  /// Consumes the word as the next expected positional argument, if possible. An optional argument
+  /// is skipped if the word isn't one of its choices.
   private boolean isArgument(String word) {
     while (!expected.isEmpty()) {
       Option option = expected.removeFirst();

@@ -85,7 +85,7 @@ public final class ProgramPages {
     return ofHome(session, session.access()::hasPlugins);
   }
 
-  /// Asks a question about the home. The answer is false when the caller has no home.
+  /// Tests a predicate on the home, or returns false if no home can be determined.
   private static boolean ofHome(Session session, Predicate<Path> question) {
     try {
       return question.test(session.home());

@@ -24,10 +24,11 @@ import java.util.stream.Stream;
 
 /// Uploads the local files that a query names, as `run` does for its inputs.
 final class QueryUploads {
-  /// Files that exist and have not been uploaded yet.
+  /// Local files that have been checked to exist, but not uploaded yet.
   ///
-  /// @param written their file or folder as the query writes it, which begins their labels
-  /// @param path the same on this machine
+  /// @param written the file or folder as written in the query, which is the prefix of the files'
+  ///   labels
+  /// @param path the corresponding path on this machine
   private record Checked(String written, String path, RunInputs inputs) {
     /// The files that were found in the folder, by their labels.
     Map<String, Path> files() {

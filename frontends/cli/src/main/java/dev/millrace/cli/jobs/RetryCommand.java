@@ -18,8 +18,7 @@ import dev.millrace.model.Overwrite;
 import java.util.List;
 import java.util.Optional;
 
-/// Runs a job again, as a new job over the same versions of its inputs. Or runs only the failed
-/// tasks of the job.
+/// Reruns a job as a new job over the same input versions, or reruns only its failed tasks.
 public final class RetryCommand implements Command {
   @Override
   public void define(Syntax syntax) {

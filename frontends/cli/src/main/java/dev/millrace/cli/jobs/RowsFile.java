@@ -41,10 +41,12 @@ record RowsFile(
     List<Map<String, String>> rows, Optional<ObjectRef> stored, long sizeBytes, String md5) {
   private static final int MAX_BYTES = (int) (16 * ByteUnits.MIB);
 
-  /// No name has one of these, so the first in the row of names separates the cells.
+  /// The possible separators. Column names can't contain them, so the first one in the header row
+  /// is the table's separator.
   private static final Pattern SEPARATOR = Pattern.compile("[,;\t|]");
 
-  /// Tells the store that a job has these rows. A node of release 0.4 lacks the route.
+  /// Tells the store which table a job's rows came from. Nodes of release 0.4 lack this route,
+  /// which is tolerated.
   void note(JobId job, Session session) {
     Failures.tolerating(
         ErrorCode.INVALID_ARGUMENT,
@@ -54,7 +56,9 @@ record RowsFile(
                 new EraseOperations.RowTable(job, stored, sizeBytes, md5)));
   }
 
-  /// @param word a local file, a stored one, or `-`
+  /// Reads and parses the table.
+  ///
+  /// @param word a local file, an `mr://` name, or `-` for standard input
   static RowsFile read(String word, Session session) {
     Optional<ObjectInfo> stored =
         Optional.of(word)
@@ -123,10 +127,11 @@ record RowsFile(
     return all;
   }
 
-  /// A program gets what the table says. Only the spaces around a cell without double quotes go.
+  /// Returns a row's values exactly as written, except that spaces around unquoted cells are
+  /// removed.
   private static List<String> values(String word, Rows.Line row) {
     String text = row.text();
-    // The reader gives a line that it can't split as one cell.
+    // The reader returns a line that it can't split as a single cell.
     if (text.stripLeading().startsWith("\"") && row.written(0).equals(text)) {
       throw invalid(
           word,

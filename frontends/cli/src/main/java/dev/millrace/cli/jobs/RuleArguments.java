@@ -29,7 +29,7 @@ import java.util.Set;
 
 /// Reads the definition of a rule from the arguments of `rules add` or `rules edit`.
 final class RuleArguments {
-  /// `add NAME INPUT` come before the program.
+  /// The index of the program among the arguments, after `add NAME INPUT`.
   private static final int PROGRAM = 3;
 
   private static final String QUIET_TIME = "--quiet-time";
@@ -77,7 +77,9 @@ final class RuleArguments {
     return syntax.unknownOptionsAreWordsAfter(PROGRAM + 1);
   }
 
-  /// @param present the definition that the arguments change; absent for a new rule
+  /// Builds a rule's definition from the arguments.
+  ///
+  /// @param present the existing definition that is being edited, or empty for a new rule
   static RuleDefinition definition(
       Arguments arguments,
       Session session,
@@ -163,7 +165,8 @@ final class RuleArguments {
     return ObjectName.SCHEME + bucket + "/" + path;
   }
 
-  /// An empty pattern removes those that the rule has.
+  /// Returns the patterns given with an option, or else the rule's existing ones. An empty pattern
+  /// clears the existing ones.
   private static List<String> patterns(
       Arguments arguments, String option, Optional<List<String>> present) {
     return arguments.flag(option)

@@ -38,7 +38,8 @@ public final class RulesCommand implements Command {
   public interface TemplateArguments {
     /// Returns the template as JSON.
     ///
-    /// @param present the template that they change, unless they name another
+    /// @param present the rule's existing template, which the options modify unless they select
+    ///   another one
     String read(Arguments arguments, Session session, Optional<String> present);
   }
 
@@ -138,8 +139,8 @@ public final class RulesCommand implements Command {
             : EachNames.orphanNote(removed, true));
   }
 
-  /// Lists the orphans of a rule. Returns empty for a node of release 0.3, and for an owner who may
-  /// not read the outputs.
+  /// Lists a rule's orphans, which are outputs whose inputs were deleted. Returns empty if the node
+  /// runs release 0.3, or the owner isn't allowed to read the outputs.
   private static Optional<RuleOrphans> orphans(String name, Session session) {
     try {
       return Optional.of(call(RuleOperations.LIST_ORPHANS, name, session));
@@ -176,10 +177,10 @@ public final class RulesCommand implements Command {
     Stream.concat(rule.problem().stream(), rule.note().stream()).forEach(session::remark);
   }
 
-  /// Waits until no rule works. Rules are not read at one moment, and one can give work to another,
-  /// so two answers in a row must agree.
+  /// Waits until no rule has work in progress. The rules aren't read atomically, and one rule can
+  /// create work for another, so two consecutive polls must agree.
   ///
-  /// @param quietTimes whether to wait for their ends too
+  /// @param quietTimes whether to also wait for pending quiet times to end
   private static List<RuleStatus> settle(
       Optional<String> name, Session session, boolean quietTimes) {
     List<RuleStatus> before = List.of();

@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /// The words after `run PROGRAM`, separated into the program's arguments, the inputs, and the
-/// options of `run`. These options can be anywhere before `--`.
+/// options of `run`. The options can appear anywhere before `--`.
 ///
-/// @param arguments of the program, as typed
-/// @param flags the given options of `run` without a value
+/// @param arguments the program's arguments, as typed
+/// @param flags the given options of `run` that take no value
 /// @param values the values of the other options of `run`, by long name
 record RunArguments(
     List<String> arguments,

@@ -37,13 +37,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Runs a program over files or objects and delivers its answer.
+/// Runs a program over local or stored files, and delivers its result.
 public final class RunCommand implements Command {
   private final Supplier<String> ownPage;
 
-  /// Creates the command. It answers `--help` itself, because that may ask about a program.
+  /// Creates the command. It handles `--help` itself, because the user may be asking about a
+  /// program.
   ///
-  /// @param ownPage makes the help page of `run`
+  /// @param ownPage builds the help page of `run`
   public RunCommand(Supplier<String> ownPage) {
     this.ownPage = ownPage;
   }
@@ -103,7 +104,7 @@ public final class RunCommand implements Command {
               SelectionOptions.filter(arguments),
               false);
       JobOptions options = withScheduling(executable.options(TaskLimits.USUAL), arguments);
-      var _ = executable.bareProgram(); // refuses a wrong program before anything is sent
+      var _ = executable.bareProgram(); // Fail before anything is uploaded.
       run(running, () -> executable.program(session), options, session);
       return;
     }
@@ -156,7 +157,8 @@ public final class RunCommand implements Command {
     return arguments.stream().anyMatch(word -> word.startsWith("--f"));
   }
 
-  /// An archive without a `--format` gets that of its output's name.
+  /// Returns the program's arguments, adding `--format tar.zst` if `archive` has no format and the
+  /// output's name ends with `.tar.zst`.
   private static List<String> programArguments(List<String> given, Running running) {
     boolean tar =
         running.archives()
@@ -202,10 +204,10 @@ public final class RunCommand implements Command {
         });
   }
 
-  /// The arguments other than the program.
+  /// The parsed arguments of `run`, apart from the program itself.
   ///
-  /// @param files whether the program's own answer consists of files
-  /// @param choices arguments of the program that the first input could be a mistyped form of
+  /// @param files whether the program's result is a set of files
+  /// @param choices program arguments of which the first input could be a misspelling
   private record Running(
       Arguments options,
       List<String> inputs,
@@ -230,7 +232,9 @@ public final class RunCommand implements Command {
     }
   }
 
-  /// @param program created after the inputs were found
+  /// Checks and uploads the inputs, submits the job and receives its result.
+  ///
+  /// @param program creates the program, and is called only after the inputs have been found
   private static void run(
       Running running, Supplier<Program> program, JobOptions options, Session session) {
     Optional<Path> localFolder =
@@ -245,7 +249,7 @@ public final class RunCommand implements Command {
     Optional<RowsFile> rows = running.rows().map(word -> RowsFile.read(word, session));
     rows.ifPresent(
         all -> inputs.checkRows(running.rows().orElseThrow(), ParameterRows.labels(all.rows())));
-    Optional<Program> early = localFolder.map(_ -> program.get()); // its outputs are found by it
+    Optional<Program> early = localFolder.map(_ -> program.get()); // Needed to name the outputs.
     try (RunOutput sink =
         early.isPresent()
             ? EachOutputs.open(
@@ -344,7 +348,7 @@ public final class RunCommand implements Command {
       throw new UsageException(
           "--each: standard input has no file name to use for the output: specify a file");
     }
-    if (!toStandardOutput && !running.each()) { // there the name of each output is checked
+    if (!toStandardOutput && !running.each()) { // --each checks its outputs separately.
       for (String input : running.rows().map(List::of).orElse(running.inputs())) {
         if (same(input, output.get(), running.filter(), session)) {
           throw new UsageException(

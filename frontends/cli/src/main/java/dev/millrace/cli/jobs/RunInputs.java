@@ -54,12 +54,12 @@ import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Makes the inputs of a job from the arguments. It looks up objects, passes prefixes on, and
-/// stores local files. The key of a stored file is made from its path, size and times, so that an
-/// unchanged file is not sent again.
+/// Builds a job's inputs from the arguments. It looks up stored files, passes prefixes on to the
+/// node, and uploads local files. An uploaded file's key is derived from its path, size and times,
+/// so an unchanged file isn't sent again.
 public final class RunInputs {
-  /// A file that was changed within this time may change again without getting a new time. So it is
-  /// always sent.
+  /// A file that changed this recently could change again without getting a new timestamp, so it is
+  /// always uploaded.
   private static final long RACY_MILLIS = 2000;
 
   private static final int NONCE_BYTES = 16;
@@ -75,8 +75,8 @@ public final class RunInputs {
   private final List<String> labels = new ArrayList<>();
   private final List<PrefixInput> prefixes = new ArrayList<>();
 
-  /// Whether bytes are sent before the node looks at the job. Then a stored input is looked up
-  /// first, so that a mistyped name costs nothing. Otherwise only the node looks it up.
+  /// Whether any input is uploaded before the job is submitted. If so, stored inputs are looked up
+  /// here, so that a mistyped name doesn't waste an upload. Otherwise only the node looks them up.
   private boolean sends;
 
   /// Whether the labels become paths in an archive, which can't have drive letters.
@@ -104,9 +104,9 @@ public final class RunInputs {
     return prefixes;
   }
 
-  /// Checks every input before any byte is sent, so that a mistyped name costs no time.
+  /// Checks the local inputs before anything is uploaded, so that a mistyped name fails quickly.
   ///
-  /// @param choices arguments of the program that the first word could be a mistyped form of
+  /// @param choices program arguments of which the first word could be a misspelling
   /// @param emptyFolders whether empty local folders are inputs
   void check(List<String> words, List<String> choices, boolean emptyFolders) {
     checked.addAll(words);
@@ -133,7 +133,7 @@ public final class RunInputs {
     }
   }
 
-  /// Takes note of the table of `--rows`, and of the labels of its rows.
+  /// Records the table given with `--rows`, and the labels of its rows.
   void checkRows(String word, List<String> rowLabels) {
     rows.addAll(rowLabels);
     if (local(word)) {
@@ -197,7 +197,8 @@ public final class RunInputs {
     return local.selections();
   }
 
-  /// Adds the companions of local inputs that exist and were not named. The node finds stored ones.
+  /// Adds the companion files of local inputs, if they exist and aren't inputs already. The node
+  /// finds the companions of stored inputs.
   void addLocalCompanions(CompanionRule companions) {
     if (companions.isEmpty()) {
       return;
@@ -373,7 +374,7 @@ public final class RunInputs {
     Path path;
     try {
       path = file.path().toRealPath();
-      // Copying tools can set the time of writing, but not this time of the last change.
+      // Copying tools can set the modification time, but not the change time (ctime).
       if (java.nio.file.Files.getAttribute(file.path(), "unix:ctime") instanceof FileTime time) {
         changed = time.compareTo(changed) > 0 ? time : changed;
       }

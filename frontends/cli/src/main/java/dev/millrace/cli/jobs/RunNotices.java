@@ -8,10 +8,13 @@ import dev.millrace.model.Program;
 import dev.millrace.model.Provenance;
 import java.util.List;
 
-/// What `run` says on standard error about how an answer came to be.
+/// Prints the notices with which `run` explains on standard error how a result was produced.
 final class RunNotices {
   private RunNotices() {}
 
+  /// Prints the notices for a job that has just been submitted, such as the reuse of an earlier
+  /// result.
+  ///
   /// @param asked the program as it was submitted
   static void atStart(Program asked, JobInfo job, Session session) {
     job.reusedFrom()
@@ -29,7 +32,8 @@ final class RunNotices {
     }
   }
 
-  /// Warns of a result that is probably not the one that was meant.
+  /// Warns if `compress` joins several inputs into one stream, which is probably not what the user
+  /// wanted.
   static void ofFormat(JobRequest request, JobInfo job, Session session) {
     if (request.program() instanceof Program.Instruction program
         && program.name().equals("compress")
@@ -42,7 +46,7 @@ final class RunNotices {
     }
   }
 
-  /// Prints the notes of a command, such as how its inputs were cut.
+  /// Prints the job's notes that haven't been printed yet, such as how its inputs were split.
   static void notes(JobProgress job, List<String> printed, Session session) {
     job.notes().stream().filter(note -> !printed.contains(note)).forEach(session::remark);
   }

@@ -18,22 +18,23 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/// The target of a job's answer.
+/// The destination of a job's result: standard output, a local file or folder, or the store.
 interface RunOutput extends AutoCloseable {
-  /// Waits for the job, and writes its answer while it arrives.
+  /// Waits for the job, and writes its result as it arrives.
   void receive(Jobs jobs, JobId id, Session session);
 
-  /// Removes an answer that was not received completely.
+  /// Discards a result that wasn't received completely.
   @Override
   default void close() {}
 
-  /// The key or folder under which the job itself publishes its answer. Absent when the command
-  /// receives the answer.
+  /// Returns the key or folder under which the job itself publishes its result, or empty if this
+  /// command receives the result.
   default Optional<ObjectName> published() {
     return Optional.empty();
   }
 
-  /// Returns the folder for an answer that consists of files, or refuses the target.
+  /// Returns the stored folder for a result that consists of files, or throws a usage error if `-o`
+  /// isn't one.
   static ObjectName folder(Optional<String> typed) {
     if (typed.isPresent() && typed.get().startsWith(ObjectName.SCHEME)) {
       ObjectName name = ObjectName.parse(typed.get());
@@ -47,9 +48,9 @@ interface RunOutput extends AutoCloseable {
             + ": specify an output folder with -o mr://BUCKET/PREFIX/");
   }
 
-  /// Opens the target from the command line, before anything is stored or run.
+  /// Opens the destination given with `-o`, before anything is uploaded or run.
   ///
-  /// @param files whether the answer consists of files
+  /// @param files whether the result is a set of files
   static RunOutput open(Optional<String> typed, boolean files, Session session) {
     if (files) {
       return new Published(folder(typed));
@@ -77,7 +78,7 @@ interface RunOutput extends AutoCloseable {
   record Standard(OutputStream out) implements RunOutput {
     @Override
     public void receive(Jobs jobs, JobId id, Session session) {
-      // A person or the next program sees each part as soon as it arrives.
+      // Flush each part, so that the user or the next program sees it as soon as it arrives.
       pass(
           jobs,
           id,

@@ -69,8 +69,8 @@ final class RunSubmission {
     }
   }
 
-  /// A job that fails does not keep the later ones from running. A local folder gets the outputs of
-  /// all jobs after the last one.
+  /// Runs the batches in order. A failed job doesn't stop the later ones. A local folder receives
+  /// the outputs of all jobs after the last one.
   private void runAll(List<JobRequest> batches, RunOutput sink) {
     session.remark(
         "there are too many inputs for one job, so they were divided among "
@@ -106,8 +106,8 @@ final class RunSubmission {
     }
   }
 
-  /// Only the whole request shows which inputs are gone. It fits into a job when its outputs are up
-  /// to date.
+  /// Removes the outputs of deleted inputs after a batched run. Only the complete request shows
+  /// which inputs are gone, and it fits into one job once its outputs are up to date.
   private void prune(JobRequest whole, RunOutput sink) {
     if (detach) {
       session.remark(
@@ -128,9 +128,9 @@ final class RunSubmission {
     return begun;
   }
 
-  /// Waits for the end of a job, unless it is detached.
+  /// Waits for a job to end, unless `--detach` is given.
   ///
-  /// @return its latest progress that was asked for
+  /// @return the most recently fetched progress, which isn't necessarily the final one
   private JobProgress finish(JobRequest request, JobProgress begun, RunOutput sink) {
     JobId id = begun.job().id();
     if (detach) {
@@ -153,8 +153,9 @@ final class RunSubmission {
     return ended;
   }
 
-  /// Only a person can answer. And a job in this process can't go on, because the terminal sends
-  /// Ctrl-C to its programs, too.
+  /// Makes the first Ctrl-C ask for confirmation instead of cancelling the job. This requires an
+  /// interactive user and a separate node: a job in this process couldn't continue, because the
+  /// terminal also sends Ctrl-C to its programs.
   private Terminal.Registration askBeforeCancelling(JobId id) {
     if (!session.interactive() || !session.millrace().remote()) {
       return () -> {};
@@ -186,10 +187,10 @@ final class RunSubmission {
         if (session.millrace().remote()
             && e instanceof MillraceException failure
             && failure.code().isOutage()) {
-          // The job outlasts what has stopped this command.
+          // The job survives the outage that has stopped this command.
           session.remark("job " + id + ": it was not cancelled: see 'millrace job " + id + "'");
         } else {
-          // No one waits for the answer any more. This has no effect on a job that has ended.
+          // Nobody is waiting for the result any more. This has no effect on a job that has ended.
           JobWatch.cancel(jobs, id, session);
         }
         throw e;

@@ -169,7 +169,7 @@ public final class SqlCommand implements Command {
     Path path = session.path(file.get());
     try (InputStream in =
         file.get().equals("-") ? session.terminal().in() : Files.newInputStream(path)) {
-      // So many bytes are too long a query in every script.
+      // A character has at most four bytes, so any longer input exceeds the query limit anyway.
       return UTF_8
           .newDecoder()
           .decode(ByteBuffer.wrap(in.readNBytes(4 * QueryText.MAX_CHARS)))

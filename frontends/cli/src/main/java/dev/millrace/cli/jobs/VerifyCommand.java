@@ -35,8 +35,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the job that made an answer again, over the same versions, and compares the two answers.
-/// When the answer consists of files, it compares the named file.
+/// Reruns the job that produced a result, over the same input versions, and compares the two
+/// results. If the result consists of several files, only the named file is compared.
 public final class VerifyCommand implements Command {
   private static final Duration POLL = Duration.ofMillis(500);
 
@@ -104,10 +104,10 @@ public final class VerifyCommand implements Command {
             + (replace ? "; replaced " + Printable.count(replaced, "file") : ""));
   }
 
-  /// Copies the new result over the named object, or over all files of the job that are still in
-  /// their place. A file that something else has replaced is left alone.
+  /// Copies the new result over the named object, or over all of the job's files that are still in
+  /// place. A file that something else has replaced is left alone.
   ///
-  /// @return how many were replaced
+  /// @return the number of files replaced
   private static int replace(Answer answer, JobInfo job, JobInfo again, Files files) {
     if (again.files().isEmpty()) {
       ObjectRef target = ObjectRef.current(answer.version().bucket(), answer.version().key());
@@ -133,7 +133,7 @@ public final class VerifyCommand implements Command {
     return true;
   }
 
-  /// The name of the file in its job's answer. Absent when the answer is one object.
+  /// Returns the file's path within its job's result, or empty if the result is a single object.
   private static Optional<String> file(Answer answer, JobInfo job) {
     if (job.files().isEmpty() && !job.spec().program().settings().each()) {
       return Optional.empty();

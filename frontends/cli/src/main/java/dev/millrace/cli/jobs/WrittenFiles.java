@@ -27,17 +27,19 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// The files that `--each` has written into one local folder. Only these are ever removed from it.
-/// The list is in the home, because a file in the folder would be an input of the next step. Not
-/// thread-safe.
+/// The manifest of the files that `--each` has written into one local folder. Only these files are
+/// ever removed from the folder. The manifest is stored in the home, because a file in the folder
+/// would become an input of the next step. Not thread-safe.
 final class WrittenFiles {
   private static final String LISTS = "outputs";
   private static final String SEPARATOR = "\0";
 
-  /// @param path below the folder
-  /// @param md5 of the bytes that were written
-  /// @param output the path of the output that it belongs to
-  /// @param input as in [InputNames]
+  /// An entry of the manifest.
+  ///
+  /// @param path the file's path relative to the folder
+  /// @param md5 the MD5 of the bytes that were written
+  /// @param output the path of the output that the file belongs to
+  /// @param input the input's full name, as in [InputNames]
   record Written(String path, String md5, String output, String input) {}
 
   private final Path folder;
@@ -102,7 +104,7 @@ final class WrittenFiles {
     }
   }
 
-  /// The selected files that still exist. The other selected ones are forgotten.
+  /// Returns the selected files that still exist, and drops the missing ones from the manifest.
   List<Written> existing(Predicate<Written> selected) {
     files
         .values()

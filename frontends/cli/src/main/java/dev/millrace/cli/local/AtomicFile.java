@@ -40,15 +40,15 @@ public final class AtomicFile implements AutoCloseable {
     this.sync = new EarlySync(channel, temporary != null, attributes.sparse());
   }
 
-  /// Starts a file. Fails with ACCESS_DENIED, READ_ONLY or DISK_FULL; with NO_SUCH_FILE when its
-  /// folder is missing; and with INVALID_ARGUMENT when a folder has this name, or it is in a home
-  /// or disk of Millrace.
+  /// Starts writing a file. Fails with ACCESS_DENIED, READ_ONLY or DISK_FULL; with NO_SUCH_FILE if
+  /// its folder is missing; and with INVALID_ARGUMENT if the path is a folder or is inside a
+  /// Millrace home or disk.
   public static AtomicFile create(Path wanted) {
     return create(wanted, FileAttributes.NONE);
   }
 
-  /// Starts a file with the stored time, mode and holes. When there is a link with this name,
-  /// writes the file to which it leads. Throws the same failures.
+  /// Starts writing a file that gets the stored time, mode and holes. If the path is a symbolic
+  /// link, the link's target is written. Fails as `create(Path)` does.
   public static AtomicFile create(Path wanted, FileAttributes attributes) {
     Optional<String> problem =
         Platform.of(wanted).nameProblem(String.valueOf(wanted.normalize().getFileName()));
@@ -70,8 +70,9 @@ public final class AtomicFile implements AutoCloseable {
     }
   }
 
-  /// Begins a file that replaces whatever has its name. A link is replaced, and what it leads to
-  /// stays unchanged. The caller has already removed old temporary files from the folder.
+  /// Starts writing a file that replaces whatever is at the path. A symbolic link is itself
+  /// replaced, and its target is left unchanged. The caller must already have removed stale
+  /// temporary files from the folder.
   public static AtomicFile replace(Path wanted, FileAttributes attributes) {
     return create(wanted, wanted, attributes);
   }
@@ -108,7 +109,7 @@ public final class AtomicFile implements AutoCloseable {
 
   private static AtomicFile startTemporary(Path target, FileAttributes attributes)
       throws IOException {
-    // The file gets a stored mode at the end. Until then only its owner may read it.
+    // The stored mode is applied on commit. Until then, only the owner may read the file.
     boolean hasMode = attributes.mode().isPresent() && !Platform.of(target).isWindows();
     PartFiles.Part part = PartFiles.make(PartFiles.folder(target), hasMode);
     Path temporary = part.path();
@@ -142,12 +143,12 @@ public final class AtomicFile implements AutoCloseable {
     return PartFiles.folder(target).resolve(PartFiles.name());
   }
 
-  /// The stream for the bytes.
   public OutputStream stream() {
     return sync;
   }
 
-  /// The path of the bytes until [#commit], if another process may write them there.
+  /// Returns the path of the temporary file, to which another process may write until [#commit].
+  /// Returns empty for a pipe or device.
   public Optional<Path> temporaryPath() {
     return Optional.ofNullable(temporary).map(Path::toAbsolutePath);
   }
@@ -172,8 +173,8 @@ public final class AtomicFile implements AutoCloseable {
       if (durable) {
         channel.force(true);
       }
-      // The file is closed after this, which ends the lock. So until then no process deletes it as
-      // an old temporary file.
+      // Rename before closing: closing releases the lock, after which another process could delete
+      // the file as stale.
       Files.move(
           temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
       channel.close();

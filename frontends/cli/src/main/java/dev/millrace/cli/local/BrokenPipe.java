@@ -4,8 +4,8 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import java.io.IOException;
 
-/// The cause of a failure when no one reads a pipe any more, for example after `| head -1`. This is
-/// not a mistake, so the command ends without a message.
+/// Marks a failure that was caused by a closed pipe, for example after `| head -1`. This isn't an
+/// error, so the command exits without a message.
 public final class BrokenPipe extends IOException {
   private static final long serialVersionUID = 1;
 
@@ -20,7 +20,7 @@ public final class BrokenPipe extends IOException {
         new BrokenPipe(cause));
   }
 
-  /// Whether this is the cause of a failure.
+  /// Whether a failure was caused by a closed pipe.
   public static boolean is(MillraceException failure) {
     return failure.getCause() instanceof BrokenPipe;
   }

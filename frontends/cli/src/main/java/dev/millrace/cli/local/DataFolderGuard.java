@@ -5,12 +5,12 @@ import dev.millrace.base.MillraceException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// Refuses local paths inside a Millrace home or disk. Not for open descriptors: what a shell has
-/// redirected is its user's choice.
+/// Rejects local paths inside a Millrace home or disk. Open file descriptors are exempt, because a
+/// shell redirection is the user's own choice.
 public final class DataFolderGuard {
   private DataFolderGuard() {}
 
-  /// Checks a path and what it leads to.
+  /// Checks a path, following symbolic links.
   ///
   /// @throws MillraceException INVALID_ARGUMENT
   public static void require(Path path) {
@@ -19,7 +19,8 @@ public final class DataFolderGuard {
     }
   }
 
-  /// Checks the folder of a name, for a link that is read or replaced and not followed.
+  /// Checks only the path's parent folder. Use this for a symbolic link that is read or replaced
+  /// rather than followed.
   ///
   /// @throws MillraceException INVALID_ARGUMENT
   public static void requireName(Path path) {

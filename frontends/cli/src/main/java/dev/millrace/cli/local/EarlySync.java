@@ -11,8 +11,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a file, and already syncs the written bytes while more arrive. So the final sync is
-/// short. Not thread-safe. Only one sync runs at a time.
+/// Writes a file and syncs it in the background as the bytes arrive, so that the final sync is
+/// short. Only one sync runs at a time. Not thread-safe.
 final class EarlySync extends BlockOutput {
   private static final long STEP_BYTES = 16 * ByteUnits.MIB;
 
@@ -24,7 +24,7 @@ final class EarlySync extends BlockOutput {
   private @Nullable FutureTask<Boolean> inFlight;
 
   /// @param early false for pipes and devices, which can't be synced
-  /// @param holes whether to make holes of zeros
+  /// @param holes whether to write runs of zeros as holes (a sparse file)
   EarlySync(FileChannel channel, boolean early, boolean holes) {
     this.channel = channel;
     this.sparse = holes && early ? new SparseFiles.Writer(channel) : null;
@@ -56,7 +56,8 @@ final class EarlySync extends BlockOutput {
 
   /// Sets the final length of the file, and waits for the running sync.
   ///
-  /// @throws IOException of that sync, because the kernel reports it only once
+  /// @throws IOException if that sync failed. It must be rethrown here, because the kernel reports
+  ///   the error only once
   void end() throws IOException {
     if (sparse != null) {
       sparse.end();

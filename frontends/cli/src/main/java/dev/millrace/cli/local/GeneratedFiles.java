@@ -7,12 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// The files of `/sys`, whose bytes the kernel makes when they are read. Their size is that of a
-/// page of memory, whatever their length is, and their time says nothing about a change.
+/// Detects files such as those in `/sys`, whose content the kernel generates on each read. They
+/// report the size of a memory page regardless of their real length, and their modification time
+/// doesn't reflect changes.
 final class GeneratedFiles {
   private GeneratedFiles() {}
 
-  /// The present length of such a file. Absent for an ordinary one, which is not opened.
+  /// Returns the current length of a generated file, or empty for an ordinary file, which isn't
+  /// opened.
   static Optional<Long> length(Path path, long sizeBytes) {
     boolean page =
         sizeBytes == 4 * ByteUnits.KIB

@@ -13,14 +13,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// A folder into which keys are written as paths. A key is refused when its path would leave the
-/// folder or enter a home or disk of Millrace, or when no file of its own can have this name. Keys
-/// must come in the order of a listing. Not thread-safe.
+/// A local folder into which objects are downloaded, using their keys as paths. A key is rejected
+/// if its path would leave the folder or enter a Millrace home or disk, or if it can't be
+/// represented as a distinct file. Keys must arrive in listing order. Not thread-safe.
 public final class KeyFolder {
   private final Path root;
   private final Path realRoot;
   private final DataFolders data = new DataFolders();
-  // Earlier keys with which this one begins. Only these can be files where this key needs a folder.
+  // The earlier keys that are prefixes of the current key. Only these can be files where the
+  // current key needs a folder.
   private final Deque<String> begunWith = new ArrayDeque<>();
   private final NameCollisions collisions = new NameCollisions();
 
@@ -84,7 +85,8 @@ public final class KeyFolder {
     return target;
   }
 
-  /// Whether a key consists of plain names.
+  /// Whether a key can be used as a relative path: it has no NUL, and no empty, `.` or `..`
+  /// segment.
   public static boolean isPath(String key) {
     return key.indexOf('\0') < 0
         && Stream.of(key.split("/", -1)).noneMatch(Set.of("", ".", "..")::contains);

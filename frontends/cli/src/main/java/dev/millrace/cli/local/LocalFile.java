@@ -19,12 +19,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The state of a local file at one moment. For a symbolic link it is the file to which the link
-/// leads, or the link itself. Reading the file later detects a change.
+/// A snapshot of a local file's metadata, against which a later read detects changes. For a
+/// symbolic link, it describes either the link's target or the link itself.
 ///
 /// @param path as written on the command line, resolved against the working folder
 /// @param identity device and inode, if the system has them
-/// @param kind how it is stored. Of pipes and devices only the bytes are stored
+/// @param kind how the file is stored. Pipes and devices are stored without attributes
 /// @param mode its permission bits; absent on Windows
 public record LocalFile(
     Path path,
@@ -36,7 +36,7 @@ public record LocalFile(
   /// The resolution of file times on Windows.
   private static final int WINDOWS_TICK_NANOS = 100;
 
-  /// The kinds of things at a path, except folders.
+  /// The type of a file. Folders aren't represented.
   public enum Kind {
     REGULAR,
     /// A symbolic link that is not followed. Its bytes are the path to which it leads.
@@ -202,7 +202,7 @@ public record LocalFile(
     }
   }
 
-  /// The failure for a file that has not changed, and still has another length than its size.
+  /// Returns the error for an unchanged file whose content length differs from its reported size.
   MillraceException wrongSize() {
     return new MillraceException(
         ErrorCode.INPUT_CHANGED,

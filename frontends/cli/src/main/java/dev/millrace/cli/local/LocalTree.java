@@ -23,10 +23,10 @@ import java.util.Iterator;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// All files under a folder, in the order in which a bucket lists their keys. So the two can be
-/// compared in one pass. It holds the names of one folder for each depth, and sorts those of a
-/// large folder in temporary files. When symbolic links are followed, a link that leads back to a
-/// folder above it is left out. Homes and disks of Millrace are always left out. Not thread-safe.
+/// Iterates over all files under a folder in the order in which a bucket lists their keys, so that
+/// the two can be compared in one pass. It holds the names of one folder per level, and sorts the
+/// names of a large folder in temporary files. When symbolic links are followed, a link back to an
+/// ancestor folder is skipped. Millrace homes and disks are always skipped. Not thread-safe.
 public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
   /// An entry of a folder.
   public sealed interface Found {
@@ -54,8 +54,9 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
 
   /// A name in a folder.
   ///
-  /// @param raw as [RawText]
-  /// @param entry null when it was left out of a temporary file
+  /// @param raw the name as [RawText]
+  /// @param entry null if the name was read back from a temporary file, which doesn't store the
+  ///   entry
   private record Name(String sortName, String raw, @Nullable Entry entry) {}
 
   private record Level(Folder folder, ExternalSort<Name> sort, Iterator<Name> names) {}
@@ -88,13 +89,14 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
   private final KeyFilter filter;
   private final String begin;
 
-  /// What entering the root has found, until it is returned.
+  /// The report about the root folder itself, if any, until it has been returned.
   private @Nullable Found atRoot;
 
-  /// @param home the node's own folder, which is left out, because storing it would change it
+  /// @param home the node's own folder, which is skipped because storing it would change it
   /// @param filter selects files; an excluded folder is not read
-  /// @param begin the beginning of the paths for `filter`; the path below `root` follows
-  /// @throws MillraceException when `root` can't be listed, or belongs to a home or disk
+  /// @param begin the prefix that is added to each relative path before it is matched against
+  ///   `filter`
+  /// @throws MillraceException if `root` can't be listed, or belongs to a home or disk
   public LocalTree(Path root, Path home, SymlinkMode links, KeyFilter filter, String begin) {
     this.root = root;
     this.links = links;
@@ -182,7 +184,8 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     return empty ? new Found.Skipped(folder.path(), EMPTY_FOLDER) : null;
   }
 
-  /// A file that has become a folder, or the reverse, would be out of order.
+  /// Reads an entry again after its name was sorted in a temporary file. A file that has since
+  /// become a folder, or the reverse, is reported as a failure, because it would be out of order.
   private Entry lookAgain(Folder folder, Name name) {
     Path child = PathNames.parse(folder.path(), name.raw());
     Entry entry = look(folder, child);
@@ -196,7 +199,8 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
         null);
   }
 
-  // An unreadable entry is not a failure when the filter excludes it.
+  // Whether the filter includes this entry. It is checked first, so that an excluded entry that is
+  // unreadable isn't a failure.
   private boolean meant(Folder folder, Path child) {
     if (filter.equals(KeyFilter.ALL)) {
       return true;

@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/// An iterator that must find its next element to know whether it has one. Not thread-safe.
+/// A base class for iterators that must find the next element to know whether there is one. Not
+/// thread-safe.
 public abstract class LookaheadIterator<T> implements Iterator<T> {
   private @Nullable T next;
 

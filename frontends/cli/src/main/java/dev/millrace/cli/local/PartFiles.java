@@ -29,8 +29,9 @@ public final class PartFiles {
   private static final Set<StandardOpenOption> NEW =
       Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
 
-  /// How the names of this process begin. It must not test the locks of its own files: closing any
-  /// descriptor of a file releases them, and Java refuses two locks on one file.
+  /// The prefix of this process's temporary file names. A process must not test the locks on its
+  /// own files: closing any descriptor of a file releases its locks, and Java refuses to lock a
+  /// file twice.
   private static final String OWN =
       ".millrace-" + HexFormat.of().toHexDigits(new SecureRandom().nextInt());
 
@@ -41,7 +42,7 @@ public final class PartFiles {
   /// A temporary file of this process, open and locked.
   record Part(Path path, FileChannel channel) {}
 
-  /// Whether this is the name of such a file.
+  /// Whether a file name has the form of a temporary file.
   public static boolean isPart(String name) {
     return name.startsWith(".millrace-") && NAME.matcher(name).matches();
   }
@@ -91,7 +92,7 @@ public final class PartFiles {
         }
       }
     } catch (IOException | DirectoryIteratorException e) {
-      // The following write matters, and it reports the problem.
+      // Cleanup is best effort, and the write that follows reports any problem with the folder.
     }
   }
 

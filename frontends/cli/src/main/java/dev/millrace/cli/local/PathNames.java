@@ -14,10 +14,10 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.HexFormat;
 
-/// Converts names of files to text, and back. A name on a disk consists of bytes. The JDK decodes
-/// them with the character set of the locale, which the launcher sets to UTF-8, and replaces
-/// invalid bytes. That would make a wrong key. So this class reads the original bytes of names that
-/// are not plain ASCII.
+/// Converts between file names and text. A name on disk is a sequence of bytes. The JDK decodes it
+/// with the locale's character set, which the launcher sets to UTF-8, and replaces invalid bytes,
+/// which would produce a wrong key. This class therefore reads the original bytes of names that
+/// aren't plain ASCII.
 public final class PathNames {
   // The JDK's replacement for invalid bytes.
   private static final char REPLACEMENT = '\ufffd';
@@ -84,7 +84,7 @@ public final class PathNames {
         : RawText.of(lastNameBytes(path));
   }
 
-  /// A path for people, with bytes that are not UTF-8 as `\xNN`.
+  /// Formats a path for display, showing bytes that aren't valid UTF-8 as `\xNN`.
   public static String shown(Path path) {
     String text = path.toString();
     if (text.indexOf(REPLACEMENT) < 0 || !hasByteNames(path)) {

@@ -21,9 +21,10 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 
-/// A download that appears under its name when it is complete. Until then its bytes are in
-/// `TAG.part` beside it, where the next attempt finds them. The tag stands for the name and the
-/// content, so bytes of different versions are never joined. Not thread-safe.
+/// A resumable download that appears under its final name only when it is complete. Until then, its
+/// bytes are kept in `millrace-TAG.part` in the same folder, where the next attempt finds them. The
+/// tag is a hash of the name, ETag and size, so bytes from different versions are never joined. Not
+/// thread-safe.
 public final class ResumableFile implements AutoCloseable {
   private static final int TAG_DIGITS = 16;
 
@@ -44,9 +45,9 @@ public final class ResumableFile implements AutoCloseable {
   /// Opens a new or interrupted download. It fails as [AtomicFile#create] does, and with BUSY while
   /// another process writes the same download.
   ///
-  /// @param target is missing, or is an ordinary file
+  /// @param target a path that doesn't exist or is an ordinary file
   public static ResumableFile open(Path target, String etag, long sizeBytes) {
-    AtomicFile.create(target).close(); // It has the rules for where files may be written.
+    AtomicFile.create(target).close(); // Checks that the target may be written.
     String tag =
         Sha256.of((target.getFileName() + "/" + etag + "/" + sizeBytes).getBytes(UTF_8)).toString();
     Path part = target.resolveSibling("millrace-" + tag.substring(0, TAG_DIGITS) + ".part");
@@ -82,7 +83,7 @@ public final class ResumableFile implements AutoCloseable {
     }
   }
 
-  /// What an earlier attempt has written.
+  /// Returns the number of bytes kept from an earlier attempt.
   public long keptBytes() {
     return keptBytes;
   }
@@ -92,10 +93,10 @@ public final class ResumableFile implements AutoCloseable {
     return Channels.newOutputStream(channel);
   }
 
-  /// Makes the file durable under its name.
+  /// Makes the file durable and renames it to its final name.
   ///
-  /// @throws MillraceException CORRUPT_DATA when the kept bytes were changed, as far as the etag
-  ///   tells. They are deleted then
+  /// @throws MillraceException CORRUPT_DATA if the ETag shows that the kept bytes were altered, in
+  ///   which case they are deleted
   public void commit() {
     try {
       if (keptBytes > 0 && etag.matches("[0-9a-f]{32}") && !etag.equals(md5())) {
@@ -119,7 +120,7 @@ public final class ResumableFile implements AutoCloseable {
     return HexFormat.of().formatHex(md5.digest());
   }
 
-  /// Keeps what has arrived, if anything has.
+  /// Closes the partial file, keeping it for the next attempt unless it is empty.
   @Override
   public void close() {
     try (channel) {

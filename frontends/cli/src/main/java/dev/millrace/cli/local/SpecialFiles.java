@@ -74,7 +74,7 @@ public final class SpecialFiles {
     return FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.APPEND);
   }
 
-  /// The kind of the path, for people: `a named pipe`, `a socket`, …
+  /// Describes the file type for messages, such as `a named pipe` or `a socket`.
   static String describe(Path path) {
     return describe(type(path));
   }

@@ -5,8 +5,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import java.time.Duration;
 
-/// Tells whether a person asked the command to stop. Commands check it between parts of their work.
-/// Thread-safe.
+/// A flag that asks the command to stop. Commands check it between units of work. Thread-safe.
 public final class StopSignal {
   private volatile boolean requested;
 

@@ -6,6 +6,6 @@ public enum SymlinkMode {
   FOLLOW,
   /// Stores them as links.
   KEEP,
-  /// Leaves them out and names them.
+  /// Skips them, with a message.
   SKIP
 }

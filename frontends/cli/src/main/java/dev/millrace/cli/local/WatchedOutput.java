@@ -8,8 +8,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
-/// Passes bytes on, reports their number, and stops when asked. When it fails, it keeps the failure
-/// with the name of its target. Not thread-safe.
+/// An output stream that forwards bytes to a destination, reports progress and honours the stop
+/// signal. It remembers a write failure, with the destination's name in the message. Not
+/// thread-safe.
 public final class WatchedOutput extends FileSink {
   private final String name;
   private final OutputStream sink;
@@ -41,7 +42,7 @@ public final class WatchedOutput extends FileSink {
     this.progress = progress;
   }
 
-  /// The failure on this side, if any.
+  /// Returns the local write failure or cancellation, if one has occurred.
   public Optional<MillraceException> failure() {
     return failure;
   }

@@ -20,10 +20,10 @@ import dev.millrace.model.SandboxPolicy;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Shows which protections of the sandbox work on the node's machine, and what to do about the
-/// others. Fails when a required protection is missing, because programs are then refused. A
-/// protection that only keeps programs from being unfair to each other is shown as not limited. The
-/// last row says whether commands get stored files through FUSE.
+/// Shows which sandbox protections work on the node's machine, and how to fix the others. The
+/// command fails if a required protection is missing, because programs are then refused. A missing
+/// protection that only ensures fair sharing between programs is shown as "not limited". The last
+/// row shows whether commands get stored files through FUSE.
 public final class DoctorCommand implements Command {
   private static final String NETWORK = "--network";
 

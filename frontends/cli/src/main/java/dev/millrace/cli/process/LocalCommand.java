@@ -92,7 +92,8 @@ public final class LocalCommand implements Command {
     session.flush();
   }
 
-  /// The nodes print this line too, but into their logs.
+  /// Returns the link for creating the first administrator, if one is needed. The nodes print it
+  /// too, but only to their logs.
   private static Optional<String> firstRunLink(LocalNode node, Session session) {
     try {
       return session

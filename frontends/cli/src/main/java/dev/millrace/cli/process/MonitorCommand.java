@@ -23,7 +23,7 @@ public final class MonitorCommand implements Command {
         .example("millrace monitor /srv/first /srv/second --set monitor.gateways=1..3");
   }
 
-  /// The options that `local` has, too.
+  /// Defines the options that `monitor` shares with `local`.
   static Syntax defineShared(Syntax syntax) {
     return syntax
         .value(

@@ -18,10 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// `doctor --network`: measures the lines between the machines, one after the other.
+/// Runs `doctor --network`, which measures the network links between the machines one at a time.
 final class NetworkCheck {
-  /// Each machine sends to this many of the next ones. Two are enough to distinguish its own
-  /// connection from theirs.
+  /// How many other machines each machine sends to. Two are enough to tell whether its own link or
+  /// a partner's is slow.
   private static final int PARTNERS = 2;
 
   private final Session session;

@@ -9,15 +9,17 @@ import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
-/// What the measurements between machines mean for writes.
+/// Interprets the bandwidth measurements between machines, and explains their effect on writes.
 ///
-/// A measurement shows the slower of two machines' lines. So a machine's line sends as fast as its
-/// best measurement in that direction, and receives likewise.
+/// A measurement is limited by the slower of the two machines' network links. A machine's sending
+/// rate is therefore taken to be its best outgoing measurement, and its receiving rate its best
+/// incoming one.
 ///
-/// @param machines one member of each
+/// @param machines one node from each machine
 /// @param storing the names of the machines that store files
 record NetworkReport(List<Member> machines, List<String> storing, List<Measured> lines) {
-  /// Ethernet's speeds differ by more than this factor, and those of equal lines by less.
+  /// The factor at which a link counts as much slower. Ethernet speed grades differ by more than
+  /// this, and measurements of equal links by less.
   private static final int MUCH_SLOWER = 4;
 
   private static final int USUAL_COPIES = 3;
@@ -28,7 +30,8 @@ record NetworkReport(List<Member> machines, List<String> storing, List<Measured>
     }
   }
 
-  /// Sentences about each line that is much slower than the others, or one about all of them.
+  /// Returns a message for each link that is much slower than the others, or one summary if there
+  /// is none.
   List<String> findings() {
     if (lines.isEmpty()) {
       return List.of();
@@ -59,7 +62,8 @@ record NetworkReport(List<Member> machines, List<String> storing, List<Measured>
     return findings.isEmpty() ? List.of(summary()) : findings;
   }
 
-  /// Beside slow lines, a single fast one has no partner that would show its rate.
+  /// Summarises similar measurements. A single fast link among slow ones can't be detected, because
+  /// no partner is fast enough to show its rate.
   private String summary() {
     long least = lines.stream().mapToLong(Measured::rate).min().orElseThrow();
     return "No measurement is much slower than the others. The slowest is %s, which lets a file be written at about %s. If you expect more, check the network links of all machines."

@@ -28,8 +28,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the node of this machine a service. It first starts the node once by itself, so that a
-/// person sees why founding or joining fails. Every step can be repeated.
+/// Installs this machine's node as a systemd service. It first starts the node once outside
+/// systemd, so that the user sees the error if creating or joining a cluster fails. Every step is
+/// safe to repeat.
 public final class SetupCommand implements Command {
   /// A variable that names a folder in place of `/`, for tests.
   private static final String ROOT = "MILLRACE_SETUP_ROOT";
@@ -37,7 +38,8 @@ public final class SetupCommand implements Command {
   private static final String ALL_ROLES = "master,storage,gateway,balancer,worker";
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  /// The service gets this time to start, and more on a machine on which the first start was slow.
+  /// The minimum time that the service gets to start. It is extended according to how long the
+  /// first start took.
   private static final Duration MIN_TIMEOUT = Duration.ofMinutes(2);
 
   private static final int SLOWDOWN = 3;
@@ -136,7 +138,9 @@ public final class SetupCommand implements Command {
     return new SystemTools(session.terminal().err(), session.variable("PATH").orElse(""));
   }
 
-  /// A member keeps its address and its name, which is its failure domain.
+  /// Builds the `up` command for the first start. The address and machine name are detected only
+  /// for a new member, because an existing member must keep its address and its name, which is its
+  /// failure domain.
   private static List<String> firstStart(
       Arguments arguments, NodeAccess.ClusterOptions asked, boolean member) {
     List<String> words = new ArrayList<>(List.of("up", "--detach"));

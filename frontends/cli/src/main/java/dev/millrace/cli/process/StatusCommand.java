@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Shows what runs on a home, and the state of its cluster. It fails when no node answers, and
-/// never opens the home itself.
+/// Shows the processes running on a home, and the state of its cluster. The command fails if no
+/// node responds, and never opens the home itself.
 public final class StatusCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {
@@ -77,7 +77,7 @@ public final class StatusCommand implements Command {
                 : "not logged in");
   }
 
-  /// Whether the home has no node of its own, and only names gateways or a server.
+  /// Whether the home has no node of its own, and only points to gateways or a server.
   private static boolean isClient(Path home) {
     return Files.exists(home.resolve(Login.FILE))
         || (Files.exists(home.resolve("gateways")) && !Files.exists(home.resolve("home")));

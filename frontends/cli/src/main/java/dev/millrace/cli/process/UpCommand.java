@@ -21,7 +21,8 @@ import java.util.Set;
 public final class UpCommand implements Command {
   private static final int LAST_PORT = 65_535;
 
-  /// Labels are parts of failure domains, and stand in tables and in the commands of monitors.
+  /// The valid label names and values. They are restricted because labels are part of failure
+  /// domains, and appear in tables and in monitors' commands.
   static final String LABEL_WORD = "[\\p{L}\\p{N}][\\p{L}\\p{N}._-]{0,62}";
 
   @Override
@@ -74,7 +75,7 @@ public final class UpCommand implements Command {
     }
   }
 
-  /// These options with their values, for another process.
+  /// Returns the given options with their values, to pass on to another process.
   static List<String> typed(Arguments arguments, String... options) {
     List<String> words = new ArrayList<>();
     for (String option : options) {

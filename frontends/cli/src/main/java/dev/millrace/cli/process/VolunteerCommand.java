@@ -15,7 +15,7 @@ import dev.millrace.http.tls.Fingerprint;
 import dev.millrace.model.VolunteerLimits;
 import java.net.URI;
 
-/// Lends this PC to a cluster.
+/// Runs this PC as a volunteer, which contributes spare CPU time to a cluster.
 public final class VolunteerCommand implements Command {
   private static final String TOKEN_VARIABLE = "MILLRACE_VOLUNTEER_TOKEN";
 

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The profile without which Ubuntu 24.04 and later refuse bubblewrap its namespaces.
+/// The AppArmor profile that bubblewrap needs to create namespaces on Ubuntu 24.04 and later.
 public final class AppArmorProfile {
   private static final String BUBBLEWRAP = "/usr/bin/bwrap";
 
@@ -26,16 +26,16 @@ public final class AppArmorProfile {
   private final Path root;
   private final SystemTools tools;
 
-  /// @param root of the machine's files
+  /// @param root the root of the file system, which is `/` except in tests
   public AppArmorProfile(Path root, SystemTools tools) {
     this.root = root;
     this.tools = tools;
   }
 
-  /// Installs the profile where it is needed and wanted. It lets every user of the machine make
-  /// namespaces, so it is only offered otherwise.
+  /// Installs the profile if it is needed and the administrator asked for it. Otherwise it is only
+  /// suggested, because it lets every user of the machine create namespaces.
   ///
-  /// @return a sentence for the administrator; absent when the machine needs nothing
+  /// @return a message for the administrator, or empty if the machine doesn't need the profile
   public Optional<String> offer(boolean wanted) {
     Path folder = root.resolve("etc/apparmor.d");
     Path file = folder.resolve("bwrap");
@@ -52,7 +52,7 @@ public final class AppArmorProfile {
       try {
         tools.require("apparmor_parser", "-r", file.toString());
       } catch (MillraceException e) {
-        Files.delete(file); // The next attempt would take it for a profile that works.
+        Files.delete(file); // Or a retry would assume that it works.
         throw e;
       }
     } catch (IOException e) {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// Extends the AppArmor profile with which Ubuntu 25.04 and later restrict FUSE mounts to a few
 /// folders. The rules go into the profile's file of local additions, which survives upgrades.
 ///
-/// @param root of the machine's files
+/// @param root the root of the file system, which is `/` except in tests
 public record FusermountProfile(Path root, SystemTools tools) {
   private static final String RULES =
       """
@@ -23,10 +23,11 @@ public record FusermountProfile(Path root, SystemTools tools) {
       umount "%1$s/**/",
       """;
 
-  /// Allows a worker's mounts if that is needed and wanted, and otherwise only offers to.
+  /// Allows a worker's FUSE mounts if that is needed and the administrator asked for it, and
+  /// otherwise only suggests it.
   ///
-  /// @param home of the node; it must exist
-  /// @return a sentence for the administrator; absent when the machine needs nothing
+  /// @param home the node's home, which must exist
+  /// @return a message for the administrator, or empty if the machine needs no change
   public Optional<String> offer(boolean wanted, Path home) {
     Path folder = root.resolve("etc/apparmor.d");
     Path profile = folder.resolve("fusermount3");

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// The node of this machine as a service of systemd: the unit `millrace-node`, and a drop-in that
-/// says whose it is, where its home is, and which program runs.
+/// Manages this machine's node as a systemd service. The service consists of the unit
+/// `millrace-node` and a drop-in file that sets its user, home and launcher.
 public final class NodeService {
   public static final String UNIT = "millrace-node";
   private static final String UNIT_FILE = UNIT + ".service";
@@ -24,7 +24,7 @@ public final class NodeService {
   private static final Pattern HOME_LINE =
       Pattern.compile("(?m)^Environment=\"MILLRACE_HOME=(.*)\"$");
 
-  /// A unit gives other characters a meaning.
+  /// The characters that are safe in a unit file. Others have a special meaning there.
   private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}/._+@~,=() -]+");
 
   private final Path root;
@@ -41,15 +41,16 @@ public final class NodeService {
 
   /// Describes the service, without changing anything on the machine.
   ///
-  /// @param root of the machine's files
-  /// @param named the home that was named; absent for that of the last setup, or the usual one
+  /// @param root the root of the file system, which is `/` except in tests
+  /// @param named the home given by the user, or empty to use the home of the last setup or the
+  ///   default
   public NodeService(Path root, SystemTools tools, Path launcher, Optional<Path> named) {
     this.root = root;
     this.tools = tools;
     this.launcher = requirePlain(launcher);
     this.home =
         requirePlain(named.or(this::homeOfLastSetup).orElse(root.resolve("var/lib/millrace")));
-    // A checkout builds itself, which only its owner can do.
+    // A source checkout builds itself when it is launched, which only its owner can do.
     boolean checkout = Files.exists(launcher.resolveSibling("pom.xml"));
     this.user = hasData() ? owner(home) : checkout ? owner(launcher) : OWN_USER;
     this.javaHome =
@@ -170,7 +171,7 @@ public final class NodeService {
     }
   }
 
-  /// Starts the service as it was, if [#stop] has stopped it.
+  /// Restarts the service if [#stop] stopped it.
   public void resume() {
     if (wasActive) {
       tools.require("systemctl", "start", UNIT);
@@ -183,7 +184,8 @@ public final class NodeService {
 
   /// Installs the unit, and starts it now and at every boot.
   public void start() {
-    // systemd gives a state folder to the user of the unit, with all that is in it.
+    // StateDirectory is cleared, because systemd would give that folder and all its contents to the
+    // unit's user.
     String text =
         """
         # Written by 'millrace setup'. Put your own changes into another file of this folder.
@@ -224,9 +226,9 @@ public final class NodeService {
     return new SeLinux(root, tools).explain(failure, launcher);
   }
 
-  /// Lets the commands of a person go to this node, unless the person has a home of their own.
+  /// Points a user's commands at this node, unless the user already has a home of their own.
   ///
-  /// @return whether they do
+  /// @return whether the user's commands now go to this node
   public boolean admit(String person, URI api) {
     String[] account = tools.run(List.of("getent", "passwd", person)).output().split(":", -1);
     if (account.length < 6) {
@@ -236,7 +238,8 @@ public final class NodeService {
     if (own.equals(home)) {
       return true;
     }
-    // The person writes the files, so that no link in their folder can mislead root.
+    // The files are written as that user, so that a symbolic link in their folder can't redirect a
+    // write by root.
     String script =
         """
         umask 077 && mkdir -p "$1" && cd "$1" && [ ! -e home ] && [ ! -e login ] && [ ! -e local ] &&

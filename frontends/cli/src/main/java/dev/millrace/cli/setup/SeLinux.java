@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /// Recognises when SELinux stops systemd from running the launcher. The journal then says only
 /// "Permission denied", although the file's permissions are right and it runs from a terminal.
 ///
-/// @param root of the machine's files
+/// @param root the root of the file system, which is `/` except in tests
 record SeLinux(Path root, SystemTools tools) {
   /// The labels of files in home directories and `/tmp`. A file keeps its label when it is moved.
   private static final Pattern BLOCKED = Pattern.compile(":(\\w*home\\w*_t|\\w*tmp_t)\\b");

@@ -29,9 +29,9 @@ public final class SystemTools {
     this.path = path + ":" + USUAL_PATH;
   }
 
-  /// How a program ended.
+  /// The outcome of a program.
   ///
-  /// @param output without the white space at its ends
+  /// @param output its standard output, with surrounding whitespace removed
   public record Result(int status, String output) {}
 
   /// Runs a program, and returns what it printed. Fails with IO_ERROR when it fails.
@@ -74,7 +74,7 @@ public final class SystemTools {
         err.flush();
       }
     } catch (IOException _) {
-      // No one can read them. The exit status still reports a failure.
+      // Standard error is unusable, but the exit status still reports a failure.
     }
   }
 

@@ -9,7 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// The name and the address by which other machines know this one. Finding them sends nothing.
+/// Finds the host name and IP address by which other machines know this one, without sending any
+/// network traffic.
 public final class ThisMachine {
   private ThisMachine() {}
 
@@ -24,7 +25,8 @@ public final class ThisMachine {
     }
   }
 
-  /// The IPv4 address on the default route, or else on the only network; absent when in doubt.
+  /// Returns the IPv4 address of the interface with the default route, or of the only routed
+  /// interface. Returns empty if that is ambiguous.
   public static Optional<String> address() {
     try {
       Optional<String> device = device(Files.readAllLines(Path.of("/proc/net/route")));
@@ -39,7 +41,10 @@ public final class ThisMachine {
     }
   }
 
-  /// @param routes a heading, and lines of device, destination and more, the preferred ones first
+  /// Returns the network interface with the default route, or the only interface that has routes.
+  ///
+  /// @param routes the lines of `/proc/net/route`: a header, then one route per line with the
+  ///   preferred ones first
   static Optional<String> device(List<String> routes) {
     List<String[]> rows =
         routes.stream()

@@ -1,4 +1,7 @@
-/// What `millrace setup` does to the machine: its account, its folders and its service.
+/// The changes that `millrace setup` makes to the machine. Start with `NodeService`, which creates
+/// the service account and folders, and installs and starts the systemd unit. `AppArmorProfile` and
+/// `FusermountProfile` add the rules that the sandbox needs on Ubuntu, and `SeLinux` explains a
+/// start that SELinux blocked. All external programs are run through `SystemTools`.
 @NullMarked
 package dev.millrace.cli.setup;
 

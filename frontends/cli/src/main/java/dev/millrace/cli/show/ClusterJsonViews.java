@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterJsonViews {
   private ClusterJsonViews() {}
 
-  /// The node of a home by itself, with the fields that scripts know from a cluster.
+  /// Describes a standalone node, with the same fields that scripts get for a cluster node.
   public static Map<String, @Nullable Object> alone(NodeInfo node, String version) {
     Map<String, @Nullable Object> fields = JsonViews.node(node);
     fields.put("machine", node.host());
@@ -48,7 +48,7 @@ public final class ClusterJsonViews {
     return fields;
   }
 
-  /// A member. It also has the fields of a node on one machine.
+  /// Describes a cluster node. The result includes all the fields of a standalone node.
   public static Map<String, @Nullable Object> node(NodeStatus node, boolean leads) {
     Member member = node.member();
     Addresses addresses = member.addresses();
@@ -96,7 +96,8 @@ public final class ClusterJsonViews {
     return fields;
   }
 
-  /// A foreign worker, with the fields that scripts know from a member. Most have no value.
+  /// Describes a foreign worker (an external program connected through a gateway) with the same
+  /// fields as a cluster node. Most of them have no value.
   public static Map<String, @Nullable Object> foreign(ClientUsage.Foreign worker, Member gateway) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     fields.put("id", worker.id().toString());
@@ -141,7 +142,7 @@ public final class ClusterJsonViews {
     return fields;
   }
 
-  /// The answer of `millrace health`.
+  /// Returns the output of `millrace health --json`.
   public static Map<String, @Nullable Object> health(
       boolean healthy, Redundancy ledger, List<Problem> problems) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();

@@ -15,7 +15,7 @@ import dev.millrace.model.cluster.Role;
 import java.time.Duration;
 import java.util.Locale;
 
-/// The state of a cluster, for people.
+/// Formats the state of a cluster as human-readable text.
 public final class ClusterText {
   private static final String UNKNOWN = "-";
 
@@ -121,7 +121,8 @@ public final class ClusterText {
         repairing(ledger));
   }
 
-  /// The work that is left, as the end of a line. Empty when none is left.
+  /// Describes the remaining repair work as a suffix for a line, or returns an empty string if
+  /// there is none.
   public static String repairing(Redundancy ledger) {
     Redundancy.Repairing left = ledger.repairing();
     if (left.volumes() == 0) {

@@ -27,8 +27,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The values of the model as JSON objects. Scripts rely on the names of the fields, so fields can
-/// be added but not renamed.
+/// Converts model objects to the JSON that `--json` prints. Scripts rely on the field names, so
+/// fields can be added but not renamed.
 public final class JsonViews {
   private JsonViews() {}
 

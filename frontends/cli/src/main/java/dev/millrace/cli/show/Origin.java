@@ -17,15 +17,14 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Shows where an answer comes from, to people and to scripts.
+/// Formats the provenance of a job's result (its program, job and inputs) as text or JSON.
 public final class Origin {
   private Origin() {}
 
-  /// The arguments of the program.
   private static List<String> arguments(Program program) {
     return switch (program) {
       case Program.Instruction instruction -> instruction.arguments();
-      case Program.Executable _ -> List.of(); // the command contains everything
+      case Program.Executable _ -> List.of(); // Part of the command.
     };
   }
 
@@ -44,7 +43,8 @@ public final class Origin {
     return lines;
   }
 
-  /// Passes a label and a text for each named input, and for the number of the others.
+  /// Passes a label and a value to `line` for each listed input, followed by a count of the
+  /// remaining inputs.
   public static void inputs(Explanation from, BiConsumer<String, String> line) {
     from.inputs().forEach(input -> line.accept("input", text(input)));
     int more = from.inputCount() - from.inputs().size();
@@ -72,7 +72,7 @@ public final class Origin {
                 + Printable.duration(job.endedMillis() - job.createdMillis()));
   }
 
-  /// An answer, and where it comes from, as JSON.
+  /// Returns a result and its provenance as JSON.
   public static Map<String, @Nullable Object> shape(
       ObjectInfo answer, Explanation from, Optional<ImageInfo> image) {
     Map<String, @Nullable Object> fields = JsonViews.version(answer);
@@ -82,7 +82,7 @@ public final class Origin {
     return fields;
   }
 
-  /// Where an answer comes from, as JSON.
+  /// Returns a result's provenance as JSON.
   public static Map<String, @Nullable Object> shape(Explanation from) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     JobInfo computed = from.computed();

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Explains one stored result. For an output of `--each`, it names only the inputs of that output.
+/// Finds the provenance of one stored result. An output of `--each` is explained with only its own
+/// inputs, rather than all of the job's.
 public final class OwnInputs {
   private OwnInputs() {}
 
@@ -37,7 +38,7 @@ public final class OwnInputs {
         : from;
   }
 
-  /// An output of release 0.2 has no mark.
+  /// Finds an output's input by its path, because outputs from release 0.2 have no `OutputMark`.
   private static Optional<Explanation> byPath(Explanation from, ObjectInfo result) {
     JobSpec spec = from.job().spec();
     Map<String, Explanation.Input> byOutput = new HashMap<>();

@@ -7,16 +7,16 @@ import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
 import java.util.Locale;
 
-/// Formats values for people, always on one line.
+/// Formats values for display, always on one line.
 public final class Printable {
   private static final HexFormat HEX = HexFormat.of();
   private static final long MILLIS_PER_SECOND = 1000;
 
   private Printable() {}
 
-  /// The complete text on one line. Some characters are shown as hexadecimal numbers, so that no
-  /// name can move the cursor or break the line: control characters, characters that change the
-  /// direction of writing, and bytes that do not belong to a character.
+  /// Escapes text for display on one line, without truncating it. Control characters, bidirectional
+  /// text controls and invalid bytes are shown as hexadecimal escapes, so that a name can't move
+  /// the cursor or break the line.
   public static String of(String raw) {
     String text = RawText.shown(raw);
     StringBuilder out = null;

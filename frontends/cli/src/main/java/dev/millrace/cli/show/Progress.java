@@ -72,8 +72,8 @@ public final class Progress implements AutoCloseable {
     remainingMillis = millis;
   }
 
-  /// Shows these after the percentage, in place of the bar, its figures and the note. The last ones
-  /// are left out when the line is too short.
+  /// Sets details to show after the percentage, in place of the bar, its figures and the note.
+  /// Details at the end of the list are dropped if the line is too short.
   public void facts(List<String> inOrder) {
     facts = inOrder.stream().map(Printable::of).toList();
   }
@@ -88,7 +88,7 @@ public final class Progress implements AutoCloseable {
               .setUpdateIntervalMillis(style.redrawn() ? REDRAW_MILLIS : LINE_MILLIS)
               .setConsumer(consumer())
               .setRenderer((state, columns) -> fit(renderFacts(state, columns), columns));
-      // Facts also change while no byte is processed.
+      // The details can change even while no bytes are processed.
       bar = (facts.isEmpty() ? builder : builder.continuousUpdate()).build();
     }
     return bar;
@@ -137,13 +137,15 @@ public final class Progress implements AutoCloseable {
     return line.toString();
   }
 
-  /// Spaces erase the end of a longer line that was there before.
+  /// Truncates or pads a line to the given width. The padding erases the end of a longer previous
+  /// line.
   private static String fit(String line, int columns) {
     int width = Math.max(0, columns);
     return (line + " ".repeat(width)).substring(0, width);
   }
 
-  /// Wraps an output that goes to the same terminal. The bar ends before its first byte.
+  /// Wraps an output stream that shares the bar's terminal, so that the bar is closed before the
+  /// stream's first byte.
   public OutputStream endingBefore(OutputStream out) {
     return new FilterOutputStream(out) {
       @Override

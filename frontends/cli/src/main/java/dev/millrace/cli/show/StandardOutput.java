@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/// Buffered standard output. It keeps its failure, because a closed reader ends a command without a
-/// message, and a full disk does not. Only one thread at a time may use it.
+/// Buffered standard output. It remembers a write failure, because a closed pipe must end the
+/// command silently, whereas a full disk must be reported. Only one thread at a time may use it.
 public final class StandardOutput extends BlockOutput {
   private static final int BUFFER_BYTES = (int) (64 * ByteUnits.KIB);
 
@@ -97,7 +97,7 @@ public final class StandardOutput extends BlockOutput {
     try {
       flush();
     } catch (IOException _) {
-      // The command ends with it.
+      // The failure is recorded, and the command ends with it.
     }
   }
 

@@ -9,8 +9,8 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 
-/// Passes text to a terminal, and refuses anything else after its first bytes. Other data could
-/// change the state of the terminal.
+/// An output stream that passes text to a terminal, and rejects binary data, which could change the
+/// terminal's state. Only the start of the data is checked.
 public final class TextOnly extends BlockOutput {
   private static final int LOOKED_AT_BYTES = 8192;
 
@@ -18,7 +18,7 @@ public final class TextOnly extends BlockOutput {
   private final String name;
   private boolean begun;
 
-  /// @param name of the data, for messages
+  /// @param name the name of the data, for error messages
   public TextOnly(OutputStream terminal, String name) {
     this.terminal = terminal;
     this.name = name;

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What `--json` prints about where jobs run.
+/// The JSON that `--json` prints about where jobs run: nodes, tasks, attempts and balancers.
 public final class WorkJsonViews {
   private WorkJsonViews() {}
 

@@ -10,9 +10,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 
-/// Tells people where a job runs.
+/// Formats the nodes, tasks and attempts of a job as human-readable text.
 public final class WorkText {
-  /// Orders attempts by their bytes rather than by task, because a job that goes on may number its
+  /// Orders attempts by input offset rather than by task, because a resumed job may number its
   /// pieces differently.
   private static final Comparator<TaskAttempt> BY_PIECE =
       Comparator.comparingInt((TaskAttempt attempt) -> attempt.task().stage())
@@ -21,7 +21,8 @@ public final class WorkText {
 
   private WorkText() {}
 
-  /// `5 nodes, 10 slots, 94% local`. The nodes are those that work now, or else all that have.
+  /// Returns a summary such as `5 nodes, 10 slots, 94% local`. It counts the nodes that are busy
+  /// now or, if there are none, all nodes that have worked on the job.
   public static String summary(JobSpread spread) {
     long busy = spread.busyNodes();
     return Printable.count(busy > 0 ? busy : spread.nodes().size(), "node")
@@ -62,9 +63,10 @@ public final class WorkText {
     return table;
   }
 
-  /// One row for each attempt. Those of one piece follow each other.
+  /// Returns a table with one row per attempt, in which the attempts for the same piece are
+  /// adjacent.
   ///
-  /// @param createdMillis of the job; starts are counted from there
+  /// @param createdMillis when the job was created. Start times are shown relative to it
   public static Table attempts(List<TaskAttempt> attempts, long createdMillis) {
     Table table =
         new Table(

@@ -1,4 +1,8 @@
-/// The output of the command line: text for people, JSON for programs, and progress bars.
+/// Formats the command line's output. Start with `Printable`, which formats single values and
+/// escapes untrusted text, and `Table`. Commands print text through `StandardOutput`. With
+/// `--json`, they convert values to fields with `JsonViews` and stream them through `JsonOut`.
+/// Scripts rely on those field names, so they must never be renamed. `Progress` draws progress bars
+/// on standard error.
 @NullMarked
 package dev.millrace.cli.show;
 

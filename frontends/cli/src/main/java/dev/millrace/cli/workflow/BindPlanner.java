@@ -119,8 +119,8 @@ final class BindPlanner {
         .toList();
   }
 
-  /// Snakemake binds all of Python's packages for a `script:` rule. If they are too large, its own
-  /// packages have to do.
+  /// Binds the Python packages for a Snakemake `script:` rule. Snakemake asks for all of them, but
+  /// if they are too large, only its own packages are bound.
   private List<Step.Bind> snakemakeCode(Volume volume) {
     try {
       return List.of(bind(readOnly(volume)));
@@ -142,7 +142,7 @@ final class BindPlanner {
     }
   }
 
-  /// @param volume its source has no links
+  /// @param volume a volume whose source path contains no symbolic links
   private Step.Bind bind(Volume volume) {
     Path source = volume.source();
     Optional<Entry.Kind> kind = folder.kind(source);

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// One invocation of a stand-in, such as `docker run …`.
+/// One invocation of a stand-in, which is a script that takes the place of a container tool, such
+/// as `docker run …`.
 interface Call {
   /// What a standard stream of the stand-in refers to.
   ///

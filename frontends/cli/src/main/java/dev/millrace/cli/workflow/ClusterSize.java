@@ -10,7 +10,7 @@ import java.util.List;
 ///
 /// @param workers at least one
 record ClusterSize(List<Resources> workers) {
-  /// The least that a step can have.
+  /// The minimum resources of a step.
   private static final Resources SMALLEST = new Resources(8 * ByteUnits.MIB, 10);
 
   ClusterSize {
@@ -25,7 +25,7 @@ record ClusterSize(List<Resources> workers) {
     return workers.stream().mapToLong(Resources::memoryBytes).sum();
   }
 
-  /// The worker that limits the size of a step.
+  /// Returns the largest worker, which limits the size of a step.
   Resources largest() {
     return workers.stream()
         .max(
@@ -34,7 +34,8 @@ record ClusterSize(List<Resources> workers) {
         .orElseThrow();
   }
 
-  /// The memory of a step that declares none: as much for each core as every worker can give.
+  /// Returns the default memory for a step that declares none: its cores times the memory per core
+  /// that every worker can provide, and at least the usual task limit.
   long memoryShare(int milliCores) {
     long perMilliCore =
         workers.stream().mapToLong(one -> one.memoryBytes() / one.milliCores()).min().orElseThrow();

@@ -82,7 +82,9 @@ final class DockerRun {
 
   private DockerRun() {}
 
-  /// @param files reads a text file, if it exists
+  /// Parses the arguments into a container request.
+  ///
+  /// @param files reads a text file, or returns empty if it doesn't exist
   static ContainerRequest parse(
       List<String> arguments,
       Map<String, String> variables,

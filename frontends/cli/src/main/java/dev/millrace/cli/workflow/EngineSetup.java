@@ -16,7 +16,7 @@ final class EngineSetup {
   /// The folder in the mount in which cwltool's steps work.
   static final String CWL_FOLDER = ".cwltool/";
 
-  /// The private folder into which cwltool has container IDs written.
+  /// The private folder in which cwltool's container ID files are written.
   static final String CWL_ID_FOLDER = "cwltool";
 
   /// Engines submit this many times what the workers can run, so that a step is always waiting when

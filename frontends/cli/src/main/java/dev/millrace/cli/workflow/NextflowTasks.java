@@ -47,7 +47,7 @@ final class NextflowTasks {
             .filter(task -> !task.inContainer())
             .ifPresent(task -> localSteps.accept(task.name()));
       } catch (MillraceException | Errno.Refusal _) {
-        // The notice is no reason to fail the task.
+        // The notice is only informational, so the task must not fail.
       }
     } else if (file.endsWith(".exitcode")) {
       tasks.remove(file.resolveSibling(""));

@@ -22,11 +22,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// The other end of `stand-in.sh`, which it reaches through named pipes and `/proc`. One thread
-/// uses it.
+/// The JVM's side of one call from `stand-in.sh`, with which it communicates through named pipes
+/// and `/proc`. It is used by one thread.
 ///
-/// No call here can block on a stand-in that was killed: a pipe is first opened in both directions,
-/// which never waits, and only then in the direction that is needed.
+/// No method can block on a stand-in that was killed: each pipe is first opened for both reading
+/// and writing, which never waits, and only then in the direction that is needed.
 final class PipeCall implements Call, AutoCloseable {
   private static final List<String> SUFFIXES = List.of(".alive", ".in", ".out", ".err", ".status");
 

@@ -7,8 +7,8 @@ import java.util.Optional;
 /// The settings of one workflow run.
 ///
 /// @param id groups the run's jobs
-/// @param memoryBytes of a step that declares none
-/// @param variables for every step, unless the engine sets them
+/// @param memoryBytes the memory for a step that declares none
+/// @param variables environment variables for every step, unless the engine sets them
 record RunSettings(
     String id,
     Engine engine,

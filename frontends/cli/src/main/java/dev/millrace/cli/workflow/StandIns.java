@@ -24,9 +24,10 @@ import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.function.ToIntFunction;
 
-/// The private folder of one workflow run, with the stand-in scripts and the pipes through which
-/// they call this process. Only its user can enter the folder. A guard process removes it when this
-/// process ends, and after a crash also stops the engine and cancels the jobs. Thread-safe.
+/// Manages the stand-ins of one workflow run: scripts named after container tools such as `docker`,
+/// which forward their calls to this process. The scripts and their pipes are in a private folder
+/// that only its owner can enter. A guard process removes the folder when this process ends, and
+/// after a crash also stops the engine and cancels the jobs. Thread-safe.
 final class StandIns implements AutoCloseable {
   /// The stand-in through which a hook reports a step that runs on this PC.
   static final String LOCAL_STEP = "millrace-local-step";

@@ -26,8 +26,8 @@ import java.util.function.Supplier;
 /// failure as the step's own, and would give up hours of work over a restarted gateway.
 /// Thread-safe.
 final class StepClient {
-  /// The server cancels a step when this process has been unreachable for so long. After a crash,
-  /// the guard process cancels it at once.
+  /// The server cancels a step once this process has been unreachable for this long. After a crash,
+  /// the guard process cancels it immediately.
   static final int LEASE_SECONDS = 600;
 
   private static final Duration PAUSE = Duration.ofSeconds(2);
@@ -48,8 +48,8 @@ final class StepClient {
     return submitted.size();
   }
 
-  /// Submits a step. If a response was lost, it first looks whether the step was accepted, so that
-  /// it doesn't run twice.
+  /// Submits a step. On a retry, it first checks whether the earlier attempt was accepted, so that
+  /// a lost response doesn't run the step twice.
   JobId submit(Step step, ObjectRef image, TaskLimits limits) {
     AtomicBoolean tried = new AtomicBoolean();
     return repeat(() -> {

@@ -35,7 +35,8 @@ final class StepRunner {
   /// Docker's exit status for a container that could not be run.
   static final int NOT_RUN = 125;
 
-  /// Larger open files are probably still being written, and would be uploaded for every step.
+  /// The size limit for storing files that are still open. Larger ones are probably still being
+  /// written, and would be uploaded for every step.
   private static final long MAX_OPEN_FILE_BYTES = 16 * ByteUnits.MIB;
 
   /// The engines' own logs, which stay open while steps run, and which no step reads.
@@ -148,7 +149,8 @@ final class StepRunner {
     return input.map(step::withStdin).orElse(step);
   }
 
-  /// A container sees what the engine has written to files that are still open.
+  /// Stores the bound files that the engine still has open, so that the container sees what has
+  /// been written to them.
   private void storeOpenFiles(List<Step.Bind> bound, Optional<ObjectRef> input) {
     List<String> keys =
         Stream.concat(
@@ -191,7 +193,8 @@ final class StepRunner {
     }
   }
 
-  /// Snakemake lets every rule inherit its own input, which under `ssh` or CI never ends.
+  /// Whether the stream is this process's own standard input. Snakemake lets every rule inherit
+  /// that input, which never ends under `ssh` or CI.
   private static boolean isOwnInput(Call.Descriptor input) {
     try {
       return Files.readSymbolicLink(Path.of("/proc/self/fd/0")).toString().equals(input.target());

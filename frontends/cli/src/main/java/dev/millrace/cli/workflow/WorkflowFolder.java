@@ -28,10 +28,11 @@ import java.util.Optional;
 /// @param root the mount point, without symbolic links
 /// @param stored the folder that is mounted there
 record WorkflowFolder(Path root, ObjectName stored, BucketTree tree) {
-  /// The limit of Linux on the links in one path.
+  /// Linux's limit on the number of symbolic links in one path.
   private static final int MAX_LINKS = 40;
 
-  /// Wrapper scripts, lists of variables and image placeholders are all much smaller.
+  /// The read limit for text files. Wrapper scripts, environment files and image placeholders are
+  /// all much smaller.
   private static final int MAX_TEXT_BYTES = 4 << 20;
 
   boolean contains(Path real) {
@@ -70,7 +71,8 @@ record WorkflowFolder(Path root, ObjectName stored, BucketTree tree) {
     return at;
   }
 
-  /// What is at a path whose folders have no links. Devices and pipes count as pipes.
+  /// Returns the file type at a path whose parent folders contain no symbolic links, or empty if
+  /// nothing exists there. Devices count as pipes.
   Optional<Entry.Kind> kind(Path real) {
     if (contains(real)) {
       try {

@@ -27,10 +27,11 @@ final class WorkflowRun {
   /// The exit status after Ctrl-C.
   private static final int INTERRUPTED = 130;
 
-  /// Further steps that run on this PC are only counted.
+  /// How many steps that run on this PC are announced. Further ones are only counted.
   private static final int MAX_NOTICES = 3;
 
-  /// The shell changes into the mount, because this process must not touch it.
+  /// Starts the engine through a shell that changes into the mount, because this process must not
+  /// access the mount itself.
   private static final List<String> LAUNCHER =
       List.of("/bin/sh", "-c", "cd \"$1\" && shift && exec \"$@\"", "millrace");
 

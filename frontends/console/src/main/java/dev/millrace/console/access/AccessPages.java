@@ -21,19 +21,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Shows who has access and by what, ends it, and withholds the means to give it.
+/// The Manage access pages, which show who has access and why, revoke that access, and restrict the
+/// ways in which accounts can share files.
 public final class AccessPages {
-  /// The page about a place, or about the policies and ACLs of all buckets.
+  /// The access page for one bucket, folder or file, or for the policies and ACLs of all buckets.
   ///
-  /// @param place empty for all buckets
-  /// @param members absent for all buckets
+  /// @param place the bucket, folder or file, or an empty string for all buckets
+  /// @param members the users and groups with permissions on the folder, or empty for all buckets
   public record View(
       String place,
       AccessReport report,
       AccessOperations.Withheld withheld,
       Optional<GranteePages.Members> members) {}
 
-  /// What the page of a person shows in addition to the account.
+  /// The access keys and withheld capabilities that a user's page shows along with the account.
   public record OfPerson(AccessKeyOperations.AccessKeys keys, AccessOperations.Withheld withheld) {}
 
   private AccessPages() {}
@@ -58,11 +59,11 @@ public final class AccessPages {
         request.call(AccessOperations.WITHHELD, user));
   }
 
-  /// Answers a change that took access away. When more remains, it leads to that list instead of to
-  /// `url`.
+  /// Responds to a change that revoked access. If other access remains, the browser is sent to the
+  /// list of that access instead of to `url`.
   ///
-  /// @param place absent for all buckets
-  /// @param accounts those that have lost rights, and still exist
+  /// @param place the affected bucket or folder, or empty for all buckets
+  /// @param accounts the accounts that lost permissions and still exist
   public static void done(
       ConsoleRequest request,
       String message,
@@ -87,9 +88,9 @@ public final class AccessPages {
     }
   }
 
-  /// Withholds the capabilities of S3 from a new user.
+  /// Withholds the S3 capabilities from a new user.
   ///
-  /// @return a sentence for the administrator when that is not possible yet
+  /// @return a sentence for the administrator if that isn't possible yet, or else an empty string
   public static String makeSafe(ConsoleRequest request, User user) {
     try {
       request.call(
@@ -113,7 +114,8 @@ public final class AccessPages {
             place.map(it -> GranteePages.members(request, it))));
   }
 
-  /// The page of a person loads this later, because it searches all buckets.
+  /// Renders everything that a user can access. The user's page loads this fragment lazily, because
+  /// it searches all buckets.
   private static void showOfPerson(ConsoleRequest request) {
     request.fragment(
         "access/of-person",

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 public record Grantee(
     boolean group, String name, String label, List<Grant> grants, List<String> accounts) {
 
-  /// All people and then all groups, by name.
+  /// Returns all users followed by all groups, each sorted by name.
   static List<Grantee> all(ConsoleRequest request) {
     Stream<Grantee> people =
         Names.sorted(
@@ -60,7 +60,8 @@ public record Grantee(
     return rights(grants.stream().filter(it -> folder.path().startsWith(path(it))));
   }
 
-  /// The permissions that were granted on this very folder, and on none above it.
+  /// Returns the permissions that were granted on exactly this folder, and aren't also inherited
+  /// from a parent folder.
   public Set<Right> removableOn(Folder folder) {
     Set<Right> rights = rightsOn(folder);
     rights.removeAll(
@@ -71,7 +72,8 @@ public record Grantee(
     return rights;
   }
 
-  /// The name of the matching preset, or else a list of the permissions.
+  /// Describes the permissions on a folder by the name of the matching preset, or else by listing
+  /// them.
   public String describe(Folder folder) {
     Set<Right> rights = rightsOn(folder);
     String sharing = rights.contains(Right.SHARE) ? ", can share" : "";
@@ -104,7 +106,7 @@ public record Grantee(
     } else {
       request.call(AccountOperations.REVOKE, change);
     }
-    // The operation also revokes them on every subfolder.
+    // The operation also revokes the permissions on every subfolder, so grant those again.
     grants.stream()
         .filter(it -> path(it).startsWith(folder.path()) && !path(it).equals(folder.path()))
         .filter(it -> it.rights().stream().anyMatch(rights::contains))

@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 
 /// Adds people and groups to a folder in Manage access, and removes them.
 public final class GranteePages {
-  /// The folder to which permissions on a place apply.
+  /// The folder on which permissions are granted for a path that the user entered.
   ///
-  /// @param file the key, if the place is a single file in that folder
+  /// @param file the file's key, if the path refers to a single file in that folder
   public record Target(Folder folder, Optional<String> file) {
     /// Reads `BUCKET[/PATH]` as the access report does: a path without a final slash means a
     /// folder, unless a file has that name.
@@ -70,7 +70,7 @@ public final class GranteePages {
         Grantee.all(request).stream().filter(it -> !it.rightsOn(folder).isEmpty()).toList());
   }
 
-  /// Gives a person or group a preset, in place of the one that it had on this folder.
+  /// Grants a user or group a preset on a folder, replacing any previous preset.
   private static void add(ConsoleRequest request) {
     Target target =
         Target.of(
@@ -104,7 +104,8 @@ public final class GranteePages {
         url(folder));
   }
 
-  /// Permissions add up, so a role, a group or another folder can give a Viewer more.
+  /// Returns whether a Viewer can still change files. Permissions are additive, so a role, a group
+  /// or a parent folder can grant more.
   private static boolean canStillEdit(ConsoleRequest request, Grantee grantee, Folder folder) {
     var query =
         new AccessOperations.ListAccess(Optional.of(folder.path()), Optional.empty(), false);

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// Makes and ends a person's access keys for S3, which the page "My account" lists.
+/// Creates and revokes a user's S3 access keys, which are listed on the My account page.
 public final class AccessKeyPages {
-  /// A command that sets a tool up, for a POSIX shell.
+  /// A POSIX shell command that configures an S3 tool.
   public record Setting(String tool, String text) {}
 
   private AccessKeyPages() {}
@@ -24,7 +24,8 @@ public final class AccessKeyPages {
     routes.post("/account/access-keys/{id}/revoke", AccessKeyPages::revoke);
   }
 
-  /// Keys and endpoints have no character that needs more than single quotes.
+  /// Returns the commands that configure common tools for a new key. Keys and endpoints contain no
+  /// characters that need more escaping than single quotes.
   public static List<Setting> settings(IssuedAccessKey key) {
     String id = key.accessKey();
     String secret = key.secretKey();
@@ -49,7 +50,7 @@ public final class AccessKeyPages {
         new Setting("mc", "mc alias set millrace " + url + " " + id + " " + secret));
   }
 
-  /// Reads the fields of the template `account/keyLimit`.
+  /// Reads a key's restrictions from the fields of the `account/keyLimit` template.
   static Optional<KeyLimit> limit(Form form) {
     return KeyLimit.parse(form.optional("only"), form.optional("rights"));
   }

@@ -11,7 +11,8 @@ import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
 
-/// The page on which an invited person chooses a password. Looking at it does not use the link up.
+/// The page on which an invited user chooses a password. Viewing the page doesn't use up the
+/// invitation link.
 public final class InvitationPages {
   public record View(String code, InvitedPerson person) {}
 
@@ -55,8 +56,8 @@ public final class InvitationPages {
               .token());
       request.reload("/");
     } catch (MillraceException _) {
-      // The password is set. The form for signing in asks for the second factor, or says what is
-      // wrong.
+      // The password has been set. The sign-in form will ask for the second factor, or show the
+      // error.
       request.reload(Url.of("/sign-in", "name", name));
     }
   }

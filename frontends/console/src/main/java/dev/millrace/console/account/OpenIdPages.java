@@ -16,11 +16,12 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/// Sends a browser to the OpenID provider, and takes it back. A link leads here, because the
-/// content policy lets no form end at another site.
+/// Redirects a browser to the OpenID provider and handles the callback. Sign-in starts from a link
+/// rather than a form, because the Content Security Policy doesn't let a form redirect to another
+/// site.
 public final class OpenIdPages {
-  /// The cookie has the seed of the sign-in, the page to show afterwards, and whether offline
-  /// access was asked for, with dots between them.
+  /// The cookie that holds a sign-in's state: its seed, the page to show afterwards, and whether
+  /// offline access was requested, separated by dots.
   private static final String COOKIE = "millrace-openid";
 
   private static final Duration LIFETIME = Duration.ofMinutes(30);
@@ -76,18 +77,19 @@ public final class OpenIdPages {
       if (e.code() != ErrorCode.UNSUPPORTED || !Boolean.parseBoolean(kept[2])) {
         throw e;
       }
-      begin(request, next, false); // The provider allows this client or person no offline access.
+      begin(request, next, false); // The provider refuses offline access to this client or user.
       return;
     }
     request.exchange().clearCookie(COOKIE);
     request.redirect(Url.local(next));
   }
 
-  /// The token of a new session.
+  /// Exchanges the provider's authorization code for a new session, and returns the session's
+  /// token.
   private static String redeem(ConsoleRequest request, String seed) {
     Form query = request.query();
     if (query.checked("error")) {
-      // Anyone can make such a link, so only the code of the error is shown.
+      // Anyone can craft such a link, so show only the error code.
       String code =
           query.optional("error").filter(it -> it.matches("[a-z_]{1,40}")).orElse("error");
       throw new MillraceException(

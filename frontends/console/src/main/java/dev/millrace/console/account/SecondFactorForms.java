@@ -13,12 +13,12 @@ import dev.millrace.console.frame.Url;
 import io.nayuki.qrcodegen.QrCode;
 import java.util.List;
 
-/// The second step of each form that signs in. The step appears in the form's element `data-step`,
-/// and is sent together with the name and the password, so the gateway remembers nothing.
+/// The two-factor step of the sign-in forms. It is inserted into the form's `data-step` element and
+/// submitted together with the name and password, so the gateway keeps no state between steps.
 public final class SecondFactorForms {
-  /// A secret with its QR code.
+  /// A second-factor secret and its QR code.
   ///
-  /// @param path of an SVG picture that is `size` units wide and high
+  /// @param path the QR code as an SVG path, which is `size` units wide and high
   public record Enrolment(String secret, int size, String path) {
     private static final int MARGIN = 4;
 
@@ -39,7 +39,7 @@ public final class SecondFactorForms {
     }
   }
 
-  /// The recovery codes, and the page that follows.
+  /// The recovery codes, and the page to show after them.
   public record Recovery(List<String> codes, String next) {}
 
   private SecondFactorForms() {}
@@ -59,7 +59,8 @@ public final class SecondFactorForms {
         });
   }
 
-  /// Signs in and then answers by `signedIn`, or answers with the step that is missing.
+  /// Signs the user in and calls `signedIn` to respond, or responds with the two-factor step that
+  /// is still required.
   static void signIn(ConsoleRequest request, Runnable signedIn) {
     AccountOperations.SignIn apiRequest = SignInPages.request(request);
     try {

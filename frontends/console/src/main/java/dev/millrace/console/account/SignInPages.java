@@ -16,13 +16,13 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Makes the first administrator, and begins and ends sessions.
+/// The pages that create the first administrator, and sign users in and out.
 public final class SignInPages {
   /// The sign-in form.
   ///
   /// @param next the page to show afterwards
-  /// @param firstRun whether there is no administrator yet
-  /// @param problem why the person is back at this page; usually empty
+  /// @param firstRun whether no administrator exists yet
+  /// @param problem why the user was sent back to this page; usually empty
   public record View(String next, boolean firstRun, SignInMethods methods, String problem) {}
 
   private SignInPages() {}
@@ -83,7 +83,7 @@ public final class SignInPages {
     }
   }
 
-  /// The reason why the browser's session is refused; empty if it has simply ended.
+  /// Returns why the browser's session was rejected, or an empty string if it has simply ended.
   private static String whySignedOut(ConsoleRequest request) {
     try {
       request.authenticate();
@@ -93,7 +93,7 @@ public final class SignInPages {
     }
   }
 
-  /// Answers with the form for signing in, and says what has failed.
+  /// Responds with the sign-in form and an explanation of the failure.
   static void showProblem(ConsoleRequest request, MillraceException failure) {
     Problem problem = Problem.of(failure);
     request.page(problem.status(), "account/sign-in", view(request, problem.text()));
@@ -118,7 +118,7 @@ public final class SignInPages {
             + (query.isEmpty() ? "" : "?" + query));
   }
 
-  /// What a form for signing in has sent.
+  /// Reads a submitted sign-in form.
   static AccountOperations.SignIn request(ConsoleRequest request) {
     Form form = confidentialForm(request);
     return new AccountOperations.SignIn(
@@ -138,7 +138,7 @@ public final class SignInPages {
     request.reload("/sign-in");
   }
 
-  /// The field `new-password`, if the field `repeated` is the same.
+  /// Returns the `new-password` field, after checking that it matches the `repeated` field.
   public static String newPassword(Form form) {
     if (!form.text("new-password").equals(form.text("repeated"))) {
       throw invalid("The passwords don’t match. Enter them again");
@@ -158,8 +158,8 @@ public final class SignInPages {
     return request.call(AccountOperations.SETUP).needed();
   }
 
-  /// Returns a short name for a browser, such as `Firefox on Windows`. Browsers also name those
-  /// that they descend from, so the order matters.
+  /// Returns a short name for a browser, such as `Firefox on Windows`. A user agent string also
+  /// mentions the browsers that it derives from, so the order of the checks matters.
   static Optional<String> browser(ConsoleRequest request) {
     String agent = request.exchange().header("User-Agent").orElse("").replace("Edg/", "Edge/");
     String browser = first(agent, "Edge", "Firefox", "Chrome", "Safari").orElse("A browser");

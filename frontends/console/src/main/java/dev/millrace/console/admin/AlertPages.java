@@ -49,7 +49,8 @@ public final class AlertPages {
         });
   }
 
-  /// The form never contains the saved URL, so an empty field keeps it.
+  /// Saves the alert settings. The form never contains the saved webhook URL, so leaving that field
+  /// empty keeps the URL.
   private static void save(ConsoleRequest request) {
     Form form = request.form();
     Optional<String> webhook =

@@ -22,15 +22,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/// The audit log.
+/// The pages that show, export and verify the audit log.
 public final class AuditPages {
   private static final int PAGE_ENTRIES = 100;
 
-  /// A page of entries.
+  /// A page of audit log entries.
   ///
-  /// @param query has the fields of the filter
+  /// @param query the fields of the filter
   public record View(AuditPage page, Form query, AuditRule rule) {
-    /// An address with the same filter.
+    /// Returns a URL for `path` that keeps the current filter.
     public String url(String path, String after) {
       return Url.of(
           path,
@@ -60,7 +60,8 @@ public final class AuditPages {
                 request.call(AuditOperations.VERIFY_AUDIT, new VerifyAudit(Optional.empty()))));
   }
 
-  /// Skips the empty pages of a search, so that none is taken for its answer.
+  /// Shows a page of the audit log. A search can return empty pages before it finds a match. They
+  /// are skipped, so that they aren't mistaken for the final result.
   private static void show(ConsoleRequest request) {
     ReadAudit apiRequest = request(request);
     AuditPage page = request.call(AuditOperations.READ_AUDIT, apiRequest);

@@ -6,10 +6,10 @@ import dev.millrace.model.ScrubSummary;
 import java.util.List;
 import java.util.Optional;
 
-/// The scrub that was started last from this gateway's console. A scrub can take hours, so no
-/// request waits for it. Thread-safe.
+/// Runs a scrub in the background, and remembers the last one started from this gateway's console.
+/// A scrub can take hours, so no request waits for it. Thread-safe.
 public final class BackgroundScrub {
-  /// A scrub. It runs while it has neither results nor a failure.
+  /// The state of a scrub, which is running until it has either results or a failure.
   public record State(long startedMillis, List<NodeScrub> results, Optional<String> failure) {
     public boolean running() {
       return results.isEmpty() && failure.isEmpty();
@@ -26,7 +26,7 @@ public final class BackgroundScrub {
     return last;
   }
 
-  /// Starts a scrub, unless one runs.
+  /// Starts a scrub, unless one is already running.
   synchronized void start(Admin admin, long nowMillis) {
     if (last.filter(State::running).isEmpty()) {
       last = Optional.of(new State(nowMillis, List.of(), Optional.empty()));

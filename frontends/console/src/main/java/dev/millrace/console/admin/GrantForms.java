@@ -17,16 +17,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Gives and takes the rights of an account or a group.
+/// The forms that grant and revoke the permissions of an account or a group.
 public final class GrantForms {
-  /// The dialog that gives rights.
+  /// The dialog that grants permissions.
   ///
-  /// @param url of the page of the account or group
+  /// @param url the URL of the account's or group's page
   public record View(String name, String url, List<Bucket> buckets) {}
 
   private GrantForms() {}
 
-  /// @param path of the pages of accounts, or of groups, before their names
+  /// @param path the URL prefix of the account or group pages, to which a name is appended
   static void addTo(
       Routes routes, String path, Operation<Rights, ?> grant, Operation<Rights, ?> revoke) {
     Function<ConsoleRequest, String> url = request -> path + Url.encode(request.path("name"));

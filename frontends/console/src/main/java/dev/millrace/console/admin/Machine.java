@@ -12,10 +12,10 @@ import dev.millrace.model.cluster.Role;
 import java.util.List;
 import java.util.Optional;
 
-/// A node as the page Machines shows it.
+/// A node as shown on the Machines page.
 ///
-/// @param state as `millrace nodes` has it
-/// @param sandbox absent if its sandbox is untested or can't be used
+/// @param state the state as `millrace nodes` shows it
+/// @param sandbox the sandbox level, or empty if the sandbox is untested or unusable
 public record Machine(
     NodeId id,
     String name,
@@ -72,7 +72,7 @@ public record Machine(
     return state.equals("lost");
   }
 
-  /// Returns the state of the machine in words for people.
+  /// Returns the label for the machine's state.
   public String stateText() {
     return switch (state) {
       case "open" -> leads ? "Online, leader" : "Online";

@@ -133,7 +133,8 @@ public final class MachinePages {
             .toList();
   }
 
-  /// Serves `machines.js`. Polling the API instead would keep an idle session alive.
+  /// Sends resource history as JSON to `machines.js`. The script doesn't poll the API, because that
+  /// would keep an idle session alive.
   private static void sendHistory(ConsoleRequest request) {
     var query = new ResourceQuery(request.query().number("seconds"));
     byte[] json = RecordJson.bytes(new ResourceOperations.ResourceList(resources(request, query)));
@@ -159,7 +160,7 @@ public final class MachinePages {
             .orElseThrow(() -> notAMember(id)));
   }
 
-  /// All nodes, by name.
+  /// Returns all nodes, sorted by name.
   public static List<Machine> machines(Admin admin, Optional<ClusterStatus> status) {
     return status
         .map(it -> it.nodes().stream().map(node -> Machine.of(node, it)))
@@ -168,7 +169,8 @@ public final class MachinePages {
         .toList();
   }
 
-  /// A machine by itself has to found a cluster first, and the dialog says how.
+  /// Shows the command that joins a new machine. A standalone node must found a cluster first, and
+  /// the dialog then explains how.
   private static void add(ConsoleRequest request) {
     ClusterAdmin cluster = cluster(request);
     request.dialog(

@@ -34,9 +34,9 @@ public final class PeoplePages {
 
   public record People(List<User> users, List<Group> groups) {}
 
-  /// An account.
+  /// The page of one account.
   ///
-  /// @param groups those that it is a member of
+  /// @param groups the groups that the account belongs to
   public record Person(
       User user, List<Group> groups, List<Credential> credentials, AccessPages.OfPerson access) {}
 
@@ -159,7 +159,8 @@ public final class PeoplePages {
     request.done("Set the password for " + name + " and signed the account out.", url(name));
   }
 
-  /// A sentence for the administrator who ends an account; empty when it has no rules.
+  /// Returns a sentence that tells the administrator which rules stop when an account is disabled
+  /// or removed, or an empty string if the account has no rules.
   private static String stoppedRules(ConsoleRequest request, String owner) {
     List<String> names =
         request.call(RuleOperations.LIST_RULES, new RuleFilter(Optional.empty())).rules().stream()

@@ -9,12 +9,11 @@ import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
 import java.util.Optional;
 
-/// The forms on the page of an account that concern the person: names, the invitation, and the
-/// second factor.
+/// The forms on an account's page for the user's profile, invitation and second factor.
 final class PersonForms {
   private PersonForms() {}
 
-  /// @param one the template of an account's path
+  /// @param one the path template of an account's page
   static void addTo(Routes routes, String one) {
     routes.post(one + "/profile", PersonForms::setProfile);
     routes.post(one + "/invite", request -> invite(request, request.path("name")));

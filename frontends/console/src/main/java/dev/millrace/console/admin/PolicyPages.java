@@ -22,7 +22,7 @@ public final class PolicyPages {
 
   /// The dialog that attaches a policy.
   ///
-  /// @param url of the page of the account or group
+  /// @param url the URL of the account's or group's page
   public record Choice(String name, String url, List<String> policies) {}
 
   private PolicyPages() {}

@@ -21,7 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The sizes of buckets and accounts for all pages, and the dialogs that set their quotas.
+/// Provides the storage usage of buckets and accounts to other pages, and the dialogs that set
+/// their quotas.
 public final class QuotaForms {
   private QuotaForms() {}
 
@@ -62,7 +63,8 @@ public final class QuotaForms {
         .collect(Collectors.toMap(BucketUsage::bucket, it -> it));
   }
 
-  /// The quotas that are nearly used up. None while the catalog does not answer.
+  /// Returns warnings about quotas that are nearly used up, or none if the catalog isn't
+  /// responding.
   private static List<String> warnings(ConsoleRequest request) {
     try {
       return request.call(QuotaOperations.LIST_USAGE).warnings();
@@ -71,8 +73,8 @@ public final class QuotaForms {
     }
   }
 
-  /// Returns the usage of an account, or empty while the catalog of an earlier release is not
-  /// counted.
+  /// Returns an account's usage, or empty if usage hasn't been counted yet in a catalog from an
+  /// earlier release.
   public static Optional<AccountUsage> account(ConsoleRequest request, String name) {
     try {
       return Optional.of(
@@ -86,7 +88,8 @@ public final class QuotaForms {
     }
   }
 
-  /// A limit for a field. It is not rounded, so that sending it back changes nothing.
+  /// Formats a size limit for an input field. The value isn't rounded, so that submitting it again
+  /// changes nothing.
   public static String exact(long bytes) {
     List<String> units = List.of("B", "KiB", "MiB", "GiB", "TiB");
     int power = Math.min(Long.numberOfTrailingZeros(bytes) / 10, units.size() - 1);

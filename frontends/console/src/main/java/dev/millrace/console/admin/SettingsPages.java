@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// The settings of buckets: how many copies they keep, and for how long.
+/// The bucket settings page, which sets each bucket's storage policy and retention rule.
 public final class SettingsPages {
   private static final String PATH = "/settings";
   private static final long MAX_DAYS = 36_500;
@@ -65,9 +65,10 @@ public final class SettingsPages {
     }
   }
 
-  /// All buckets.
+  /// The settings page, which lists all buckets.
   ///
-  /// @param domains the machines that can hold a copy; absent outside a cluster
+  /// @param domains the number of failure domains that can hold a copy, or empty on a standalone
+  ///   node
   public record View(List<Entry> buckets, Optional<Long> domains) {}
 
   public record Copies(Bucket bucket, long domains) {}
@@ -108,7 +109,8 @@ public final class SettingsPages {
     request.page("admin/settings", new View(buckets, domains));
   }
 
-  /// A rule that ends stored versions is shown with their number first.
+  /// Saves a retention rule. If the rule would expire existing versions, the user is first shown
+  /// how many and asked to confirm.
   private static void setRule(ConsoleRequest request) {
     Form form = request.form();
     long days = form.number("days").orElse(0L);
@@ -173,7 +175,8 @@ public final class SettingsPages {
     return new BucketName(request.path("bucket"));
   }
 
-  /// The erasure codes to offer: the bucket's own, and those that suit the machines.
+  /// Returns the erasure coding policies to offer: the bucket's current one, and those that suit
+  /// the number of machines.
   public static List<StoragePolicy> stripes(Copies view) {
     int machines = (int) view.domains();
     return Stream.of(

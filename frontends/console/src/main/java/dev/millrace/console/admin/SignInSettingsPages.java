@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The page with the settings for signing in. Each prefix of their keys is a form.
+/// The sign-in settings page, which has one form for each prefix of the setting keys.
 public final class SignInSettingsPages {
   private static final String PATH = PeoplePages.PATH + "/sign-in";
 
@@ -31,7 +31,7 @@ public final class SignInSettingsPages {
     routes.post(PATH + "/test", SignInSettingsPages::test);
   }
 
-  /// Tests the form as it is, with the other way of signing in turned off.
+  /// Tests the form's unsaved values, with the other sign-in method turned off.
   private static void test(ConsoleRequest request) {
     Map<String, String> values = values(request);
     values.putIfAbsent("ldap.url", "");
@@ -50,7 +50,8 @@ public final class SignInSettingsPages {
     return request.call(SignInAdminOperations.SHOW);
   }
 
-  /// The field of a stored secret is empty, so an empty one keeps it.
+  /// Returns the submitted settings. A saved secret is never shown in its field, so an empty field
+  /// keeps the secret.
   private static Map<String, String> values(ConsoleRequest request) {
     Form form = request.form();
     return state(request).settings().stream()

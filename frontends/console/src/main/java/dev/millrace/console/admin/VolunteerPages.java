@@ -15,7 +15,7 @@ import dev.millrace.model.BucketName;
 import java.util.List;
 import java.util.Optional;
 
-/// The page that invites volunteers and says which buckets they may see.
+/// The page that invites volunteers and controls which buckets' files they may receive.
 public final class VolunteerPages {
   private static final String PATH = "/machines/volunteers";
 
@@ -60,7 +60,7 @@ public final class VolunteerPages {
             .toList());
   }
 
-  /// A volunteer's state for people.
+  /// Returns the label for a volunteer's state.
   public static String stateText(Volunteer volunteer) {
     return switch (volunteer.state()) {
       case OFFLINE -> volunteer.connection().isEmpty() ? "Invited" : "Offline";
@@ -71,7 +71,7 @@ public final class VolunteerPages {
     };
   }
 
-  /// The class of its badge.
+  /// Returns the CSS class of a volunteer's badge.
   public static String tone(Volunteer volunteer) {
     return switch (volunteer.state()) {
       case READY, WORKING -> "badge--ok";
@@ -80,7 +80,7 @@ public final class VolunteerPages {
     };
   }
 
-  /// Why it takes no work.
+  /// Returns why a volunteer is paused or suspended.
   public static Optional<String> reason(Volunteer volunteer) {
     return switch (volunteer.state()) {
       case SUSPENDED -> Optional.of("one of its results was wrong");

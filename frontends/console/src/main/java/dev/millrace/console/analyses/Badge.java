@@ -5,9 +5,9 @@ import dev.millrace.client.operation.CohortOperations.Severity;
 import java.util.Locale;
 import java.util.Optional;
 
-/// The word and the colour of an outcome or a severity.
+/// The label, colour and icon for an analysis outcome or a severity.
 ///
-/// @param tone the modifier of a badge or a status line
+/// @param tone the CSS modifier for a badge or a status line
 public record Badge(String label, String tone, String icon) {
   public static Badge of(Assessment.Outcome outcome) {
     return switch (outcome) {
@@ -21,7 +21,8 @@ public record Badge(String label, String tone, String icon) {
     return of(assessment.outcome(), assessment.severity());
   }
 
-  /// The badge of an outcome, which for a look says how severe the worst finding is.
+  /// Returns the badge for an outcome. If the outcome needs review, the badge also shows the
+  /// severity of the worst finding.
   public static Badge of(Assessment.Outcome outcome, Optional<Severity> severity) {
     if (outcome != Assessment.Outcome.NEEDS_LOOK || severity.isEmpty()) {
       return of(outcome);

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.function.DoublePredicate;
 import java.util.stream.Collectors;
 
-/// One view of a chart: as JSON for `charts.js`, and as a table.
+/// Serves a time range of a chart, either as JSON for `charts.js` or as a table.
 public final class ChartData {
   private static final int TABLE_ROWS = 200;
 
@@ -24,7 +24,8 @@ public final class ChartData {
   ///
   /// @param beats whether the values are the labels of beats
   public record Table(Report.Chart chart, boolean beats, Timeline timeline, ChartView view) {
-    /// The letter of a beat. For several beats, whether all are normal.
+    /// Returns the symbol of a single beat or, for a column of several beats, whether they are all
+    /// normal.
     public String label(ChartView.Column column) {
       List<BeatLabel> labels = Arrays.asList(BeatLabel.values());
       BeatLabel highest = labels.get(Math.clamp((int) column.max(), 0, labels.size() - 1));
@@ -43,7 +44,8 @@ public final class ChartData {
     routes.get("/analyses/{bucket}/early", ChartData::nextEarlyBeat);
   }
 
-  /// A column is `[seconds, min, max, gap]`, and at most 64 characters long.
+  /// Sends a chart's time range as JSON. Each column is `[seconds, min, max, gap]`, and at most 64
+  /// characters long.
   private static void json(ConsoleRequest request) {
     ChartView view = view(request, ChartView.MAX_COLUMNS);
     String json =
@@ -62,7 +64,8 @@ public final class ChartData {
     send(request, json);
   }
 
-  /// Answers with the seconds of the first early beat after a time. The first one follows the last.
+  /// Responds with the time, in seconds, of the next premature beat after a given time. After the
+  /// last one, the search wraps around to the first.
   private static void nextEarlyBeat(ConsoleRequest request) {
     ChartReader beats = reader(request);
     DoublePredicate early =

@@ -9,19 +9,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Charts that share one axis of time, and are zoomed together.
+/// A group of charts that share a time axis and zoom together.
 ///
-/// @param initialSeconds how much is shown at first, or 0 for all
-/// @param ecg present in the group that has the lead of an ECG, or else its rate
+/// @param initialSeconds the time span shown initially, or 0 to show everything
+/// @param ecg the ECG summary, present in the group that shows the ECG lead or, if there is no
+///   waveform, the heart rate
 public record ChartGroup(
     String title, List<Series> series, int initialSeconds, Optional<EcgSummary> ecg) {
   private static final int WAVEFORM_SECONDS = 10;
 
-  /// One chart.
+  /// One chart in a group.
   ///
-  /// @param values absent for a series that is computed from another
-  /// @param sign present for a vital sign
-  /// @param beats present for the lead in which beats were searched
+  /// @param values the channel's statistics, or empty for a series that is derived from another
+  /// @param sign the vital sign, if the chart shows one
+  /// @param beats the chart of detected beats, present only for the lead in which they were
+  ///   detected
   public record Series(
       Report.Chart chart,
       Optional<Report.Channel> values,
@@ -32,9 +34,10 @@ public record ChartGroup(
     }
   }
 
-  /// The groups of one person that have a chart: vital signs, waveforms, and the rate of an ECG.
+  /// Returns the non-empty chart groups for one person: vital signs, waveforms and the ECG's heart
+  /// rate.
   ///
-  /// @param first the signs whose charts come before the others, in this order
+  /// @param first the vital signs whose charts come first, in this order
   static List<ChartGroup> of(Report report, Optional<Report.Person> person, List<String> first) {
     Map<String, Report.Sign> signs = person.map(Report.Person::signs).orElse(Map.of());
     String name = person.map(Report.Person::name).orElse("");
@@ -83,7 +86,7 @@ public record ChartGroup(
     return report.ecg().isPresent() && chart.channel().equals(EcgAnalysis.BEATS);
   }
 
-  /// The chart of the beats, if this group shows an ECG that has early ones.
+  /// Returns the chart of beats, if this group shows an ECG with premature beats.
   public Optional<Report.Chart> earlyBeats(Report report) {
     return ecg.filter(found -> found.earlyBeats() > 0)
         .flatMap(_ -> report.charts().stream().filter(chart -> isBeats(report, chart)).findAny());
@@ -97,8 +100,8 @@ public record ChartGroup(
     return drawn().stream().mapToDouble(Report.Chart::toSeconds).max().orElse(0);
   }
 
-  /// The spans that have a button, in seconds. They are shorter than the whole. Only waveforms have
-  /// more than three.
+  /// Returns the time spans, in seconds, that get a zoom button. All are shorter than the
+  /// recording, and only waveforms get more than three.
   public List<Integer> spans() {
     List<Integer> shorter =
         List.of(1, 10, 60, 600, 3600, 8 * 3600).stream()
@@ -109,7 +112,7 @@ public record ChartGroup(
         : shorter.subList(Math.max(0, shorter.size() - 3), shorter.size());
   }
 
-  /// The times of a series without values mean nothing.
+  /// Returns the charts that have data. The time range of an empty series is meaningless.
   private List<Report.Chart> drawn() {
     return series.stream()
         .filter(one -> one.values.map(values -> values.count() > 0).orElse(true))

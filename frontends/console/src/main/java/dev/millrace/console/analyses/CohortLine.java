@@ -24,9 +24,10 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// One line of the list: one person of a recording, or a recording without a result.
+/// One row of the recordings table: either one person in a recording, or a recording without a
+/// result.
 ///
-/// @param index of the person in the report
+/// @param index the person's position in the report
 public record CohortLine(RecordingRow recording, int index, Optional<PersonSummary> person) {
 
   static Stream<CohortLine> of(RecordingRow recording) {
@@ -38,8 +39,9 @@ public record CohortLine(RecordingRow recording, int index, Optional<PersonSumma
             .mapToObj(i -> new CohortLine(recording, i, Optional.of(persons.get(i))));
   }
 
-  /// The line of a file that has an analysis. Of several persons, that with the worst result.
-  /// Absent also while the report can't be read, because the file's panel must open.
+  /// Returns the row for an analysed file, choosing the person with the worst result if there are
+  /// several. An unreadable report gives an empty result instead of a failure, so that the file's
+  /// panel still opens.
   public static Optional<CohortLine> ofFile(ConsoleRequest request, ObjectRef file) {
     try {
       return RecordingList.ofFile(request.millrace(), file).stream()
@@ -54,7 +56,8 @@ public record CohortLine(RecordingRow recording, int index, Optional<PersonSumma
     return recording.file().key().value();
   }
 
-  /// The line as a part of an `id`. htmx puts ids into selectors without escaping them.
+  /// Returns a hex-encoded identifier for use in an HTML `id`. htmx puts IDs into selectors without
+  /// escaping them.
   public String elementId() {
     return HexFormat.of().formatHex(key().getBytes(UTF_8)) + "-" + index;
   }
@@ -99,7 +102,8 @@ public record CohortLine(RecordingRow recording, int index, Optional<PersonSumma
     return person.map(PersonSummary::reasons).orElse(List.of());
   }
 
-  /// The first reason, or else the worst of the mild episodes. It may be empty.
+  /// Returns the first reason for the outcome, or else the worst mild episode, or else an empty
+  /// string.
   public String finding() {
     return reasons().stream()
         .findFirst()
@@ -113,7 +117,7 @@ public record CohortLine(RecordingRow recording, int index, Optional<PersonSumma
     return assessment().flatMap(Assessment::sparkline).map(SparklinePath::of);
   }
 
-  /// Whole sentences on what the result covers.
+  /// Returns sentences that describe what the result covers.
   public String scope(Formats formats) {
     List<String> sentences = new ArrayList<>();
     if (reasons().size() > 1) {
@@ -136,7 +140,7 @@ public record CohortLine(RecordingRow recording, int index, Optional<PersonSumma
         .map(time -> time.withSecond(0).withNano(0).toString().replace('T', ' '));
   }
 
-  /// Formats the start of the recording for people. The text is empty when it has no date.
+  /// Formats the start of the recording for display, or returns an empty string if it has no date.
   public String shownStart() {
     return Timeline.of(person.flatMap(PersonSummary::from)).minute().orElse("");
   }
@@ -149,8 +153,8 @@ public record CohortLine(RecordingRow recording, int index, Optional<PersonSumma
     return person.flatMap(PersonSummary::coverage);
   }
 
-  /// The figure by which a sign is sorted: its extreme on the side that is nearer to a limit, or
-  /// further beyond it.
+  /// Returns the value by which a vital sign is sorted: its minimum or maximum, whichever is closer
+  /// to its limit or further beyond it.
   public Optional<Double> figure(String sign) {
     List<Double> range = range(sign);
     return range.isEmpty()
@@ -159,7 +163,7 @@ public record CohortLine(RecordingRow recording, int index, Optional<PersonSumma
             excess(sign, true) > excess(sign, false) ? range.getFirst() : range.getLast());
   }
 
-  /// The lowest and the highest value of a sign, or its only figure, or nothing.
+  /// Returns a vital sign's lowest and highest values, its only value, or an empty list.
   public List<Double> range(String sign) {
     return sign(sign).stream()
         .flatMap(one ->
@@ -170,7 +174,7 @@ public record CohortLine(RecordingRow recording, int index, Optional<PersonSumma
         .toList();
   }
 
-  /// Whether a value is beyond a limit of its sign.
+  /// Returns whether a value is outside a vital sign's limits.
   public boolean isBeyond(String sign, double value) {
     return value < limit(sign, true) || value > limit(sign, false);
   }
@@ -195,7 +199,7 @@ public record CohortLine(RecordingRow recording, int index, Optional<PersonSumma
     return person.stream().flatMap(one -> one.signs().stream());
   }
 
-  /// The rate of an ECG stands in for a column HR.
+  /// Finds a vital sign by name. If there is no HR column, the ECG's heart rate is used for it.
   private Optional<SignSummary> sign(String name) {
     Optional<SignSummary> own = signs().filter(sign -> sign.name().equals(name)).findFirst();
     return own.isEmpty() && name.equals("HR") ? sign(Summaries.ECG) : own;

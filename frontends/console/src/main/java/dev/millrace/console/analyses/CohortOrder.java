@@ -9,11 +9,13 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// The order of the list. Lines without the value come last in both directions.
+/// The sort order of the recordings table. Rows without a value come last in both directions.
 ///
-/// @param column empty for the result, which puts the lines that need a look first
+/// @param column the column to sort by, or an empty string to sort by result, which puts rows that
+///   need review first
 public record CohortOrder(String column, boolean reversed) {
-  /// The prefix of a column that sorts by a sign. The name of the sign follows it.
+  /// The prefix of a column name that sorts by a vital sign. It is followed by the name of the
+  /// vital sign.
   public static final String SIGN = "sign:";
 
   /// The order after a click on the heading of a column.
@@ -26,7 +28,7 @@ public record CohortOrder(String column, boolean reversed) {
     return reversed == column.isEmpty() ? "ascending" : "descending";
   }
 
-  /// Lines that the column does not tell apart are ordered by name: `bed2` before `bed10`.
+  /// Sorts the rows. Ties are broken by name in natural order, so `bed2` comes before `bed10`.
   List<CohortLine> sort(List<CohortLine> lines) {
     Map<String, String> keys = new HashMap<>();
     UnaryOperator<String> natural = name -> keys.computeIfAbsent(name, Names::sortKey);

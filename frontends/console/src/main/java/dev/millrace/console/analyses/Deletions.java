@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Deletes analyses, and warns before their data is deleted.
+/// Deletes analyses, and warns before deleting files that analyses depend on.
 public final class Deletions {
-  /// What deleting an analysis does.
+  /// The confirmation text that explains what deleting an analysis does.
   public static final String EFFECT =
       "The report, the charts and the cleaned data will be deleted. The recording is kept, and you can analyse it again.";
 
@@ -84,7 +84,8 @@ public final class Deletions {
     return results;
   }
 
-  /// The button Delete of a folder's page. Data without analyses is deleted at once.
+  /// Handles the Delete button on a folder's page. Files that no analysis depends on are deleted
+  /// without a warning.
   private static void deleteData(ConsoleRequest request) {
     Selection selection = Selection.of(request);
     Folder folder = selection.folder();

@@ -11,11 +11,12 @@ import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Some seconds of an ECG as on paper: all lengths are millimetres, at 25 mm/s.
+/// A few seconds of an ECG, drawn as on paper at 25 mm/s. All lengths are in millimetres.
 ///
-/// @param seconds the moment that it is about
-/// @param trace an SVG path
-/// @param gain in mm/mV; absent when the lead's unit is not a voltage, and the trace is only fitted
+/// @param seconds the time of the event that the strip shows
+/// @param trace the waveform as an SVG path
+/// @param gain the gain in mm/mV, or empty if the trace is merely scaled to fit, as when the lead's
+///   unit isn't a voltage
 public record EcgStrip(
     String title,
     double seconds,
@@ -31,7 +32,7 @@ public record EcgStrip(
   public static final int WIDTH = PULSE_WIDTH + SPEED * SECONDS;
   public static final int HEIGHT = 35;
 
-  /// The trace keeps clear of the letters above it.
+  /// The maximum height of the trace, which leaves space for the beat letters above it.
   private static final double ROOM = 28;
 
   private static final double MIDDLE = 20;
@@ -39,7 +40,7 @@ public record EcgStrip(
   /// The letter of a beat.
   public record Mark(String x, String letter) {}
 
-  /// Reads a strip that begins at a time.
+  /// Builds a strip that starts at `from` seconds.
   static EcgStrip of(
       String title,
       double seconds,
@@ -101,7 +102,7 @@ public record EcgStrip(
     return Double.toString(Math.rint(length * 100) / 100);
   }
 
-  /// The lines of the paper that are so far apart, as an SVG path.
+  /// Returns the paper's grid lines, `step` millimetres apart, as an SVG path.
   public static String grid(int step) {
     return Stream.concat(
             IntStream.rangeClosed(0, WIDTH / step).mapToObj(i -> "M" + i * step + " 0v" + HEIGHT),
@@ -109,7 +110,7 @@ public record EcgStrip(
         .collect(Collectors.joining());
   }
 
-  /// The pulse of 1 mV and 0.2 s.
+  /// Returns the calibration pulse of 1 mV and 0.2 s as an SVG path.
   public Optional<String> calibration() {
     return gain.map(height -> "M1 25h2v-" + height + "h5v" + height + "h1");
   }

@@ -17,12 +17,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Chooses the strips of a report, as a Holter report has them. Not thread-safe.
+/// Chooses the ECG strips to show with a report, following the conventions of a Holter report. Not
+/// thread-safe.
 final class EcgStrips {
   /// The title of the strip that shows the worst finding.
   static final String FINDING = "ECG at the time of the finding";
 
-  /// A shorter time between two beats gets no strip of its own.
+  /// The shortest pause between two beats that gets its own strip.
   private static final double MIN_PAUSE_SECONDS = 2;
 
   /// The number of samples that fit into one view.
@@ -46,8 +47,8 @@ final class EcgStrips {
             (long) Math.ceil(EcgStrip.SECONDS * samplesPerSecond / VIEW_SAMPLES), 1, MAX_VIEWS);
   }
 
-  /// Returns the strips of a report. There are none without a waveform, and when its chart is
-  /// deleted or damaged. The charts then say so.
+  /// Returns the strips for a report. The list is empty if there is no waveform, or if its chart is
+  /// deleted or damaged, which the charts report themselves.
   static List<EcgStrip> of(
       Millrace millrace, ResultFolder folder, Report report, Assessment assessment) {
     Optional<EcgSummary> ecg = report.ecg();
@@ -126,7 +127,7 @@ final class EcgStrips {
         EcgStrip.SECONDS / 2.0);
   }
 
-  /// @param before the seconds that the strip shows before the moment
+  /// @param before how many seconds the strip shows before the event
   private void add(String title, double seconds, double before) {
     if (strips.stream()
         .anyMatch(shown -> shown.title().equals(FINDING) && shown.seconds() == seconds)) {

@@ -25,17 +25,17 @@ import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// The times of a result to which its charts can jump: the worst episodes, and then annotations and
-/// the stretches in which an ECG has no signal. Of too many of these, the longest are kept. Not
-/// thread-safe.
+/// The events in a result that its charts can jump to: the worst episodes, followed by annotations
+/// and notable periods of an ECG, such as those without a signal. If there are too many of the
+/// latter, the longest are kept. Not thread-safe.
 public final class Events {
   private static final int MAX_SHOWN = 200;
   private static final int MAX_READ_ROWS = 1_000_000;
 
-  /// One row of the list.
+  /// One event in the list.
   ///
-  /// @param sign whose chart shows it, or empty
-  /// @param severity of an episode, unless an earlier release has found it
+  /// @param sign the vital sign whose chart shows the event, or an empty string
+  /// @param severity the severity of an episode, which is missing in results from earlier releases
   public record Event(
       double fromSeconds, double seconds, String text, String sign, Optional<Badge> severity) {}
 
@@ -106,7 +106,7 @@ public final class Events {
         Optional.of(Badge.of(episode.severity())));
   }
 
-  /// The episodes by severity, and then the rest in the order of time.
+  /// Returns the episodes in order of severity, followed by the other events in time order.
   public List<Event> shown() {
     return Stream.concat(
             worst.stream(), longest.stream().sorted(Comparator.comparingDouble(Event::fromSeconds)))
@@ -140,7 +140,7 @@ public final class Events {
   }
 
   private void addEpisode(NamedCsvRecord row, String person, RecordingClock clock) {
-    // A name that looks like a formula has an apostrophe before it.
+    // In the CSV file, a name that looks like a spreadsheet formula is escaped with an apostrophe.
     if (List.of(person, "'" + person).contains(row.getField("person"))) {
       double from = clock.seconds(row.getField("from")).orElseThrow();
       double to = clock.seconds(row.getField("to")).orElseThrow();

@@ -8,11 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Writes measured values and durations for people.
+/// Formats measured values and durations for display.
 public final class Figures {
   private Figures() {}
 
-  /// Three significant digits, and all digits before the point. A dash for no value.
+  /// Rounds to three significant digits, but keeps all digits before the decimal point. A missing
+  /// value is shown as a dash.
   public static String rounded(Optional<Double> value) {
     return value.map(Figures::rounded).orElse("–");
   }
@@ -26,7 +27,8 @@ public final class Figures {
         : new BigDecimal(value, new MathContext(3)).stripTrailingZeros().toPlainString();
   }
 
-  /// Formats a range, such as `20 to 250` or `from 90`. Empty without a bound.
+  /// Formats a range, such as `20 to 250` or `from 90`. Returns an empty string if there are no
+  /// bounds.
   public static String range(Optional<Double> low, Optional<Double> high) {
     if (low.isPresent() && high.isPresent()) {
       return rounded(low) + " to " + rounded(high);
@@ -36,17 +38,18 @@ public final class Figures {
         .orElse("");
   }
 
-  /// A share from 0 to 1. Only 1 is `100 %`.
+  /// Formats a fraction from 0 to 1 as a whole percentage. Only exactly 1 is shown as `100 %`.
   public static String percent(double share) {
     return Math.min(Math.round(100 * share), share < 1 ? 99 : 100) + " %";
   }
 
-  /// A share from 0 to 1 with one decimal. Only 0 is `0 %`.
+  /// Formats a fraction from 0 to 1 as a percentage with one decimal. Only exactly 0 is shown as `0
+  /// %`.
   public static String share(double share) {
     return share > 0 && share < 0.0005 ? "under 0.1 %" : Wording.number(100 * share) + " %";
   }
 
-  /// A figure with at most one decimal. A dash for no value.
+  /// Formats a value with at most one decimal. A missing value is shown as a dash.
   public static String tenths(Optional<Double> value) {
     return value.map(Wording::number).orElse("–");
   }
@@ -55,7 +58,7 @@ public final class Figures {
     return tenths(value.map(Math::rint));
   }
 
-  /// How long a sign was beyond each limit.
+  /// Describes how long a vital sign was outside each of its limits.
   public static List<String> burden(Report.Sign sign) {
     return sign.burden().stream()
         .flatMap(burden ->
@@ -73,7 +76,7 @@ public final class Figures {
         .map(time -> Wording.duration(60 * time) + side + rounded(limit));
   }
 
-  /// A value of a chart, with all its digits.
+  /// Formats a chart value without rounding.
   public static String exact(float value) {
     return Float.isFinite(value)
         ? new BigDecimal(Float.toString(value)).stripTrailingZeros().toPlainString()

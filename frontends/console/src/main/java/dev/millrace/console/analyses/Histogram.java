@@ -7,19 +7,21 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
 
-/// The time at each saturation, as bars from the lowest one, or from 80, up to 100.
+/// A histogram of the time spent at each oxygen saturation. The bars run from 80 %, or from the
+/// lowest value if that is lower, up to 100 %.
 public record Histogram(List<Bar> bars) {
   private static final int USUAL_LOWEST = 80;
 
-  /// A bar with any time is high enough to be seen.
+  /// The minimum height of a non-empty bar, which keeps it visible.
   private static final double MIN_HEIGHT = 1.5;
 
-  /// One whole percent of saturation. Its place and its size are in percent of the picture.
+  /// The bar for one whole percent of saturation. Its position and size are percentages of the
+  /// image.
   ///
-  /// @param share of the time with values, from 0 to 1
+  /// @param share the fraction of the measured time, from 0 to 1
   public record Bar(
       int percent, double seconds, double share, double left, double width, double height) {
-    /// The band of the chart in which it is.
+    /// Returns the chart band that the bar belongs to.
     public String band() {
       return percent < 80 ? "deep" : percent < 90 ? "low" : "usual";
     }
@@ -77,7 +79,7 @@ public record Histogram(List<Bar> bars) {
             .toList());
   }
 
-  /// The bars that have a number below them.
+  /// Returns the bars that get an axis label.
   public List<Bar> labelled() {
     return bars.stream().filter(bar -> bar.percent() % (bars.size() > 45 ? 10 : 5) == 0).toList();
   }

@@ -36,18 +36,18 @@ public final class ListPages {
   private static final int MAX_SCRIPT_FIGURES = 2;
   private static final int MAX_SIGNS = 4;
 
-  /// The search for the first list of recordings reads at most this many folders, and this many
-  /// files of each.
+  /// Limits the search for a folder to show by default: at most this many folders are read, and
+  /// `SEARCHED_FILES` files in each.
   private static final int SEARCHED_ROOTS = 50;
 
   private static final int SEARCHED_FILES = 500;
   private static final int MAX_EXPORTED_ROWS = 20_000;
 
-  /// The page.
+  /// The page that lists a folder's recordings.
   ///
-  /// @param roots the folders at which the person's files begin
-  /// @param after where this page of the list begins, or empty
-  /// @param lines of the page, in their order
+  /// @param roots the top-level folders that the user can read
+  /// @param after the key after which this page begins, or an empty string
+  /// @param lines the page's rows, in display order
   public record View(
       Folder folder,
       List<Folder> roots,
@@ -65,7 +65,7 @@ public final class ListPages {
           : List.of(new Breadcrumb("Analyses", home(folder.bucket())));
     }
 
-    /// This page at another position.
+    /// Returns the URL of this list, starting at another position.
     public String url(String position) {
       return url(position, order);
     }
@@ -89,7 +89,8 @@ public final class ListPages {
       return lines.stream().limit(MAX_LINES).toList();
     }
 
-    /// The signs that have a column: first those with limits or scores, then those of most lines.
+    /// Returns the vital signs that get a column. Those with limits or scores come first, followed
+    /// by those that occur in the most rows.
     public List<String> signs() {
       Map<String, Integer> weights = new LinkedHashMap<>();
       for (CohortLine line : page.recordings().stream().flatMap(CohortLine::of).toList()) {
@@ -107,7 +108,7 @@ public final class ListPages {
           .toList();
     }
 
-    /// The first figures of the lab's own scripts.
+    /// Returns the names of the first few values computed by users' own scripts.
     public List<String> scriptFigures() {
       return page.recordings().stream()
           .flatMap(CohortLine::of)
@@ -123,7 +124,7 @@ public final class ListPages {
       return count(State.WAITING) + count(State.RUNNING);
     }
 
-    /// The first sentence.
+    /// Returns the summary sentence at the top of the page.
     public String summary(Formats formats) {
       boolean complete = after.isEmpty() && page.next().isEmpty();
       if (page.recordings().isEmpty()) {
@@ -173,13 +174,13 @@ public final class ListPages {
     return folder.analysesUrl(action);
   }
 
-  /// The address of the first list that the person may see, in this bucket if possible.
+  /// Returns the URL of the user's default list of recordings, preferring the given bucket.
   static String home(BucketName bucket) {
     return Url.of("/analyses", "bucket", bucket);
   }
 
-  /// Opens the list where the person's analyses are, or else recordings. The own bucket comes
-  /// first.
+  /// Redirects to the first folder that contains analyses, or else to one that contains recordings.
+  /// The user's own bucket is tried first.
   private static void first(ConsoleRequest request) {
     Optional<String> asked = request.query().optional("bucket");
     Predicate<Folder> preferred =

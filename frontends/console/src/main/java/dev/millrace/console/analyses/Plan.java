@@ -27,20 +27,22 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The template of each selected recording, and the questions that its file raises. An answer
-/// changes the template only for the files that raise its question.
+/// Works out how to read each selected recording before it is analysed: its template, and the
+/// questions that its file raises. An answer changes the template only for the files that raised
+/// the question.
 public final class Plan {
   private static final int MAX_PREVIEWS = 10;
 
-  /// These answers change nothing in a file that does not raise their question.
+  /// Matches answers that are safe to apply to every file, because they have no effect on files
+  /// that don't raise the question.
   private static final Pattern HARMLESS =
       Pattern.compile("clock.format=(?:day|month)-first|clock.zone=.*");
 
-  /// A recording, and how it is read with the answers so far.
+  /// A recording, and how it would be read given the answers so far.
   ///
-  /// @param file its key
-  /// @param answers each as `SETTING=VALUE`
-  /// @param failure present when it is known that it will fail
+  /// @param file the key of its main file
+  /// @param answers the answers, each in the form `SETTING=VALUE`
+  /// @param failure the reason why the analysis is already known to fail, if any
   public record Item(
       Found recording,
       String file,
@@ -49,7 +51,7 @@ public final class Plan {
       Optional<Preview> preview,
       boolean asks,
       Optional<String> failure) {
-    /// The form's field for the meanings that a person gives to its columns.
+    /// Returns the name of the form field in which the user says what this file's columns contain.
     public String field() {
       return columnsField(file);
     }
@@ -78,7 +80,7 @@ public final class Plan {
     recordings.forEach(recording -> items.add(settle(recording)));
   }
 
-  /// A short text that stands for another in the name of a field.
+  /// Returns a short hash of a string, for use in a field name.
   static String digest(String text) {
     return Long.toHexString(UUID.nameUUIDFromBytes(text.getBytes(UTF_8)).getLeastSignificantBits());
   }
@@ -87,7 +89,8 @@ public final class Plan {
     return "columns-" + digest(file);
   }
 
-  /// One answer can bring up another question.
+  /// Applies the form's answers to a recording until no more apply, because one answer can raise
+  /// another question.
   private Item settle(Found recording) {
     var main = (StoredSource) recording.files().getFirst();
     String file = main.ref().key().value();
@@ -132,7 +135,8 @@ public final class Plan {
     }
   }
 
-  /// A step of the clock far into a file is found only by its job, whose report has the question.
+  /// Returns the clock questions from the reports of earlier failed analyses. A clock jump deep
+  /// inside a file is only found when the job reads the whole file.
   private List<Doubt> lateDoubts(StoredSource main, Template template) {
     boolean zoned = template.clock().flatMap(Template.Timing::zone).isPresent();
     boolean ordered =
@@ -162,8 +166,8 @@ public final class Plan {
     return answer.substring(answer.indexOf('=') + 1);
   }
 
-  /// The template with all answers, under a new name. An answer that does not suit all tables is
-  /// kept with the names of its files.
+  /// Returns the template with all answers applied, under a new name. Answers that don't apply to
+  /// every table are stored with the names of their files.
   Template named(String name) {
     Template template = given.answer("name", name);
     List<String> answers =
@@ -198,7 +202,7 @@ public final class Plan {
     return List.copyOf(items);
   }
 
-  /// All questions, also those that are answered.
+  /// Returns all questions, including those that have been answered.
   public List<Question> questions() {
     return List.copyOf(questions.values());
   }
@@ -211,8 +215,8 @@ public final class Plan {
     return items.stream().filter(item -> item.preview().isPresent());
   }
 
-  /// The tables that the page shows. Those with chosen meanings come first, so that the form keeps
-  /// them.
+  /// Returns the tables to preview on the page. Tables for which the user has chosen column
+  /// meanings come first, so that those choices stay in the form.
   public List<Item> previews() {
     return tables()
         .sorted(
@@ -229,7 +233,7 @@ public final class Plan {
     return Math.max(0, tables().count() - MAX_PREVIEWS);
   }
 
-  /// What a person can say that a column is: each answer with its label.
+  /// Returns the meanings that a user can assign to a column, as a map from answer to label.
   public Map<String, String> meanings(String column) {
     // Names are compared by their letters and digits.
     String name = column.replace('=', ' ');

@@ -9,25 +9,26 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// A doubt that one or more files raise, and the answers to it in a form. An answer for one file
-/// overrides the answer for all.
+/// A question about how to read one or more files, together with its answers in the submitted form.
+/// An answer for one file overrides the answer for all files.
 public final class Question {
-  /// A form has a limited number of fields.
+  /// Limits the number of per-file answers, because a form can only have so many fields.
   private static final int MAX_OWN_ANSWERS = 200;
 
   private final Doubt doubt;
   private final Form form;
   private final Set<String> files = new LinkedHashSet<>();
 
-  /// @param doubt as the first of its files words it
+  /// @param doubt the question as worded for the first file that raised it
   Question(Doubt doubt, Form form) {
     this.doubt = doubt;
     this.form = form;
   }
 
-  /// The name of the form's field, which is equal for doubts with the same choices.
+  /// Returns the name of the form field for a question. Questions with the same choices share a
+  /// field.
   static String field(Doubt doubt) {
-    // The examples of rates change with the meanings of the columns, but the first shows their
+    // The example rates depend on the column meanings, so compare only the first, which shows their
     // kind.
     int compared = doubt.id().equals("clock.rate") ? 1 : doubt.choices().size();
     return "answer-"
@@ -79,7 +80,7 @@ public final class Question {
     return List.copyOf(files);
   }
 
-  /// The files for which the page offers answers of their own.
+  /// Returns the files for which the page offers an individual answer.
   public List<String> singleFiles() {
     return files.stream().limit(files.size() > 1 ? MAX_OWN_ANSWERS : 0).toList();
   }

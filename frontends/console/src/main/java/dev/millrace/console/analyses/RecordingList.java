@@ -39,7 +39,7 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
   private static final int PAGE_RECORDINGS = CohortOperations.MOST_RESULTS;
   private static final int PAGE_KEYS = 20_000;
 
-  /// The order of a listing.
+  /// Orders keys by their UTF-8 bytes, as listings do.
   private static final Comparator<String> BY_BYTES =
       Comparator.comparing(key -> key.getBytes(UTF_8), Arrays::compareUnsigned);
 
@@ -82,7 +82,8 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
     return summarised(millrace, rows, keys.last() ? end : Optional.of(keys.entries().getLast()));
   }
 
-  /// A file has only the analysis of its present content.
+  /// Finds the analyses of the files' current contents. An analysis of earlier contents doesn't
+  /// count.
   private static Map<String, Analysis> byContent(
       Millrace millrace, Folder folder, List<String> keys) {
     return millrace
@@ -92,7 +93,8 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
         .byKey();
   }
 
-  /// The analyses of the other keys, whose results are where the person may not read.
+  /// Finds analyses for the remaining keys. Their results are stored where the user can't read them
+  /// directly, and are read through the recording instead.
   private static Map<String, Analysis> byRecording(
       Millrace millrace, Folder folder, List<String> keys, Map<String, Analysis> found) {
     List<ObjectKey> others =
@@ -114,7 +116,8 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
         .findFirst();
   }
 
-  /// The main files among the stored keys, and the analyses without a file here.
+  /// Returns the keys that get a row: the main file of each stored recording, plus analyses whose
+  /// recording isn't in this folder.
   private static Page<String> rowKeys(
       Folder folder,
       String after,
@@ -139,7 +142,8 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
     return Page.first(keys.stream(), PAGE_RECORDINGS);
   }
 
-  /// The analyses whose data or result is in a folder, by the keys of their rows.
+  /// Returns the newest analyses whose recording or result is in a folder, keyed by the key of
+  /// their row.
   static Map<String, Analysis> newestByKey(Millrace millrace, Folder folder) {
     Analyses analyses = new Analyses(millrace, VolunteerUse.NONE);
     Map<String, Analysis> byKey = new HashMap<>();
@@ -154,14 +158,15 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
               main.bucket().equals(folder.bucket())
                   && main.key().value().startsWith(folder.prefix());
           String key = (here ? main.key() : one.path()).value();
-          // A recording has one row, also where only its results are.
+          // Each recording gets a single row, even in a folder that contains only its results.
           one.recording().map(it -> keyByRecording.put(it, key)).ifPresent(byKey::remove);
           byKey.put(key, one);
         });
     return byKey;
   }
 
-  /// Returns the last key that was read, if more follow.
+  /// Adds a folder's keys to `stored`, up to a limit. Returns the last key that was read if more
+  /// follow.
   private static Optional<String> readKeys(
       Files files, Folder folder, String after, Set<String> stored) {
     ListRequest all = ListRequest.all(folder.bucket(), folder.prefix());
@@ -177,7 +182,7 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
     return cursor.map(ListRequest.Cursor::key);
   }
 
-  /// Gives the rows their summaries. The page ends where the answer does.
+  /// Adds summaries to the rows. If the service summarises only some of them, the page ends there.
   private static RecordingList summarised(
       Millrace millrace, List<RecordingRow> rows, Optional<String> next) {
     List<OfResult> results =

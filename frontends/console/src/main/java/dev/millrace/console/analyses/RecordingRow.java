@@ -9,13 +9,13 @@ import dev.millrace.console.frame.Url;
 import dev.millrace.model.ObjectRef;
 import java.util.Optional;
 
-/// A recording in the list.
+/// A recording in the list of recordings.
 ///
-/// @param file its main file. For data that is elsewhere, the folder of its result
-/// @param analysis the newest one
-/// @param ofRecording whether the person reads that through the recording
-/// @param summary of an analysis that has ended, if it can be read
-/// @param note what has happened to the data since the analysis, or empty
+/// @param file the recording's main file, or the result folder if the recording is stored elsewhere
+/// @param analysis the newest analysis
+/// @param ofRecording whether the user reads the result through the recording rather than directly
+/// @param summary the summary of a finished analysis, if it can be read
+/// @param note what has happened to the recording since the analysis, or an empty string
 public record RecordingRow(
     ObjectRef file,
     Optional<Analysis> analysis,
@@ -43,7 +43,7 @@ public record RecordingRow(
     };
   }
 
-  /// The key as the value of a field.
+  /// Returns the key, encoded for use as a form value.
   public String field() {
     return Url.encode(file.key().value());
   }
@@ -52,7 +52,8 @@ public record RecordingRow(
     return state() == State.DONE || state() == State.FAILED ? analysis : Optional.empty();
   }
 
-  /// A job that has failed may have left no report, or that of an earlier analysis.
+  /// Returns this row with its summary. A failed job may have left no report, or an earlier
+  /// analysis's report, so the summary is only used if its failure matches the job's.
   RecordingRow with(RecordingSummaries all) {
     Optional<RecordingSummary> own =
         ended()
@@ -61,7 +62,7 @@ public record RecordingRow(
     return new RecordingRow(file, analysis, ofRecording, own, note);
   }
 
-  /// The summary, also for a job that has failed without a report.
+  /// Returns the summary, or a substitute if the job failed without writing a report.
   Optional<RecordingSummary> outcome() {
     return summary.or(
         () -> analysis.flatMap(Analysis::failure).map(why -> Summaries.failed(fileName(), why)));
@@ -71,7 +72,7 @@ public record RecordingRow(
     return Folder.nameOf(file.key());
   }
 
-  /// The result, or else the job, or else the file.
+  /// Returns the URL of the result, or else of the job, or else of the file.
   public String url() {
     return analysis
         .map(one ->

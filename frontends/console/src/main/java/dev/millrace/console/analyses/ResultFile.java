@@ -8,9 +8,10 @@ import dev.millrace.client.operation.ResultOperations.ResultPart;
 import dev.millrace.tables.Source;
 import java.util.Base64;
 
-/// One version of a file of a result, which is read through its recording. Each read is one call.
+/// One version of a result file, which the user reads through its recording rather than directly.
+/// Each read makes one call.
 ///
-/// @param head has the version, the size and the time
+/// @param head an empty part of the file, which gives its version, size and time
 record ResultFile(Millrace millrace, ResultFolder folder, String name, ResultPart head)
     implements Source {
   static ResultFile open(Millrace millrace, ResultFolder folder, String name) {

@@ -19,15 +19,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The folder with the result of one recording.
+/// The folder that contains the analysis result of one recording.
 ///
-/// @param path without a final `/`
-/// @param ofRecording whether `path` is the key of a recording, through which the person reads its
-///   result
+/// @param path the folder's key, without a trailing `/`
+/// @param ofRecording whether `path` is instead the key of a recording, through which the user
+///   reads its result
 public record ResultFolder(BucketName bucket, ObjectKey path, boolean ofRecording) {
   private static final String RECORDING = "recording";
 
-  /// The folder that the address of a request names.
+  /// Returns the folder specified in a request's URL.
   static ResultFolder of(ConsoleRequest request) {
     Optional<String> recording = request.query().optional(RECORDING);
     return new ResultFolder(
@@ -40,9 +40,9 @@ public record ResultFolder(BucketName bucket, ObjectKey path, boolean ofRecordin
     return new ResultFolder(analysis.bucket(), analysis.path(), false);
   }
 
-  /// Where the console puts the result of a recording. It is in the recording's folder, so that the
-  /// same people may read it. It gets a number while its place has the result of a file that was
-  /// renamed.
+  /// Returns where the console stores a recording's result. The result goes below the recording's
+  /// folder, so that the same users can read it. A number is appended if the usual name is taken by
+  /// the result of a file that has since been renamed.
   static ResultFolder beside(Millrace millrace, ObjectRef file) {
     String usual =
         Folder.containing(file.bucket(), file.key().value()).prefix()
@@ -73,7 +73,7 @@ public record ResultFolder(BucketName bucket, ObjectKey path, boolean ofRecordin
         : report(millrace.files());
   }
 
-  /// One of its files. Fails with NO_SUCH_KEY when it is not there.
+  /// Opens a file in the result. Fails with NO_SUCH_KEY if the file doesn't exist.
   Source source(Millrace millrace, String file) {
     return ofRecording
         ? ResultFile.open(millrace, this, file)
@@ -86,7 +86,7 @@ public record ResultFolder(BucketName bucket, ObjectKey path, boolean ofRecordin
         : millrace.files().stat(ref(Report.FILE)).createdMillis();
   }
 
-  /// The name under which an address has its path.
+  /// Returns the name of the query parameter that carries the path.
   public String parameter() {
     return ofRecording ? RECORDING : "path";
   }
@@ -99,9 +99,9 @@ public record ResultFolder(BucketName bucket, ObjectKey path, boolean ofRecordin
     return ObjectRef.current(bucket, new ObjectKey(prefix() + file));
   }
 
-  /// The address of an action on this result, such as `/chart`.
+  /// Returns the URL of an action on this result, such as `/chart`.
   ///
-  /// @param parameters names and values in turn
+  /// @param parameters alternating names and values
   public String url(String action, Object... parameters) {
     return Url.of(Url.of("/analyses/" + bucket + action, parameter(), path), parameters);
   }

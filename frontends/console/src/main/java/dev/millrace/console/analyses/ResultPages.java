@@ -45,7 +45,8 @@ public final class ResultPages {
     routes.get("/findings/{job}", ResultPages::follow);
   }
 
-  /// The link of a message or of the first page. It names no file, and outlasts a move.
+  /// Redirects a finding's link, as used in notifications and on the overview page, to its result.
+  /// The link contains a job ID rather than a file name, so it still works after a move.
   private static void follow(ConsoleRequest request) {
     var job = new AttentionOperations.OfJob(JobId.parse(request.path("job")));
     Finding finding = request.call(AttentionOperations.GET_FINDING, job);
@@ -54,7 +55,7 @@ public final class ResultPages {
     request.redirect(finding.hasReport() ? folder.url("/result") : ListPages.url(above, ""));
   }
 
-  /// Sends a file of a result under a name that says whose it is.
+  /// Sends a result file, with the recording's name included in the download's name.
   private static void download(ConsoleRequest request) {
     ResultFolder folder = ResultFolder.of(request);
     String file = request.query().required("file");
@@ -66,8 +67,8 @@ public final class ResultPages {
     new VersionResponse(request.exchange()).named(name).send(request.files(), folder.ref(file));
   }
 
-  /// A local file that was analysed is in a bucket of Millrace's own, under a name that says
-  /// nothing.
+  /// Returns the analysed recording, if the user can read it. Recordings that were analysed from a
+  /// local file are left out, because they are stored in a system bucket under a meaningless name.
   private static Optional<ObjectRef> data(ConsoleRequest request, Optional<Analysis> analysis) {
     return analysis
         .map(one -> one.inputs().getFirst())
@@ -119,8 +120,8 @@ public final class ResultPages {
             EcgStrips.of(millrace, folder, report, persons.get(index).assessment().orElseThrow())));
   }
 
-  /// The service knows what has changed, also where the person may not read the script or the
-  /// recording.
+  /// Summarises a report, and asks the service whether it is outdated. The service can tell even if
+  /// the user can't read the script or the recording.
   private static RecordingSummary summary(
       ConsoleRequest request, ResultFolder folder, Report report) {
     var result = new AnalysisOperations.OfResult(folder.bucket(), folder.path());

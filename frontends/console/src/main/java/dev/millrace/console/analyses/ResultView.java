@@ -22,13 +22,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// The page of one result.
+/// The data for the page of one analysis result.
 ///
-/// @param exports the names of the files that the person may download
-/// @param data the main file of the recording, if the person may read it
-/// @param personIndex who is shown
-/// @param summary of that person
-/// @param finding absent for a result without a record
+/// @param exports the names of the files that the user may download
+/// @param data the recording's main file, if the user may read it
+/// @param personIndex the index of the person who is shown
+/// @param summary the summary for that person
+/// @param finding the recorded finding, or empty if the result has none
 public record ResultView(
     ResultFolder folder,
     Report report,
@@ -51,7 +51,7 @@ public record ResultView(
     return data.map(file -> Folder.nameOf(file.key())).orElse(report.file());
   }
 
-  /// The bucket, the folders, the file and the person.
+  /// Returns the recording's bucket and path, followed by the person's name.
   public String fullName(Formats formats) {
     return formats.name(
         place().bucket()
@@ -61,8 +61,8 @@ public record ResultView(
             + (summary.name().isEmpty() ? "" : ", " + summary.name()));
   }
 
-  /// The period of the recording, with a full date. Without a calendar, it is the time of the
-  /// analysis.
+  /// Describes when the recording was made, with a full date. If the recording has no date, the
+  /// time of the analysis is given instead.
   public String period(Formats formats) {
     String length = summary.seconds().map(Wording::duration).orElse("");
     return Timeline.of(summary.from())
@@ -83,12 +83,12 @@ public record ResultView(
         || replaced();
   }
 
-  /// Whether the recording has been replaced since.
+  /// Returns whether the recording has been replaced since it was analysed.
   public boolean replaced() {
     return assessment().obstacles().contains(Outdated.REASON);
   }
 
-  /// The name of its template, if the person still has one of that name.
+  /// Returns the name of the analysis's template, if the user still has a template with that name.
   public Optional<String> template(Millrace millrace) {
     return Optional.of(report.template())
         .filter(name ->
@@ -99,7 +99,7 @@ public record ResultView(
     return report.persons().stream().skip(personIndex).findFirst();
   }
 
-  /// The indexes of the persons, by their names.
+  /// Returns the indexes of the persons, sorted by name.
   public List<Integer> personsByName() {
     return IntStream.range(0, report.persons().size())
         .boxed()
@@ -107,7 +107,7 @@ public record ResultView(
         .toList();
   }
 
-  /// The signs with the worst findings come first.
+  /// Returns the chart groups, with the vital signs that have the worst findings first.
   public List<ChartGroup> groups() {
     return ChartGroup.of(
         report,
@@ -115,15 +115,16 @@ public record ResultView(
         assessment().findings().stream().map(CohortOperations.Finding::sign).toList());
   }
 
-  /// The strip of the worst finding, or all the others.
+  /// Returns the ECG strip for the worst finding if `ofFinding` is true, and all other strips if
+  /// not.
   public List<EcgStrip> strips(boolean ofFinding) {
     return strips.stream()
         .filter(strip -> strip.title().equals(EcgStrips.FINDING) == ofFinding)
         .toList();
   }
 
-  /// Whether the rhythm comes before the charts. It does unless the worst finding is in one of
-  /// them.
+  /// Returns whether the rhythm section comes before the charts. It does unless the worst finding
+  /// concerns a vital sign other than the ECG.
   public boolean rhythmFirst() {
     return assessment().severity().isEmpty()
         || assessment().findings().getFirst().sign().equals(Summaries.ECG);
@@ -142,7 +143,7 @@ public record ResultView(
     return exports.contains(file);
   }
 
-  /// This page.
+  /// Returns the URL of this page.
   public String url() {
     return folder.url("/result", "person", report.persons().size() > 1 ? personIndex : "");
   }

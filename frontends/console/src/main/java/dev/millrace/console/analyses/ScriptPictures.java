@@ -7,8 +7,8 @@ import dev.millrace.http.Response;
 import dev.millrace.program.Script;
 import java.util.Map;
 
-/// Sends the pictures of a lab's own script. Whatever their bytes are, a browser takes them only
-/// for PNG, and runs nothing.
+/// Sends the images produced by a user's analysis script. Whatever they contain, the headers make
+/// the browser treat them as PNG and execute nothing.
 final class ScriptPictures {
   private static final Map<String, String> HEADERS =
       Map.of(

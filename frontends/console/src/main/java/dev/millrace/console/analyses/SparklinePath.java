@@ -25,7 +25,7 @@ public record SparklinePath(String sign, String path) {
     double width = WIDTH / (steps.getLast() + 1.0);
     var path = new StringBuilder();
     for (int i = 0; i < steps.size(); i++) {
-      // A step reaches to the one before it, so that a jump is a line.
+      // Extend each step to meet the previous one, so that a jump appears as a line.
       int before = i > 0 && steps.get(i - 1) + 1 == steps.get(i) ? i - 1 : i;
       path.append(
           String.format(

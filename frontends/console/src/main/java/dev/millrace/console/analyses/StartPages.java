@@ -28,14 +28,14 @@ import dev.millrace.model.VolunteerUse;
 import dev.millrace.tables.Source;
 import java.util.List;
 
-/// The page that confirms a template for a selection, and the start of its analyses.
+/// The page that confirms the template for the selected recordings, and starts their analyses.
 public final class StartPages {
   private static final int MAX_RECORDINGS = 500;
   private static final String SAMPLES = "Synthetic samples/";
 
-  /// The page.
+  /// The confirmation page.
   ///
-  /// @param template the name of the chosen one among `templates`
+  /// @param template the name of the selected entry of `templates`
   public record View(Selection selection, Plan plan, String template, List<String> templates) {}
 
   private StartPages() {}
@@ -49,7 +49,7 @@ public final class StartPages {
   private static void confirm(ConsoleRequest request, Plan plan) {
     List<String> names =
         new Templates(request.millrace()).list().stream().map(NamedTemplate::name).toList();
-    // The selection is in the body of the request, so this page has no address.
+    // The selection is in the request body, so this page has no URL of its own.
     request.header("HX-Push-Url", "false");
     request.page(
         "analyses/confirm", new View(Selection.of(request), plan, templateName(request), names));
@@ -132,7 +132,8 @@ public final class StartPages {
     return request.form().optional("template").orElse(BuiltIn.STANDARD.name());
   }
 
-  /// Files of other kinds are left out, so that a person can select a whole page.
+  /// Collects the selected recordings. Other kinds of files are skipped, so that the user can
+  /// select a whole page.
   private static Recordings recordings(ConsoleRequest request) {
     Selection selection = Selection.of(request);
     Files files = request.files();

@@ -9,16 +9,17 @@ import java.time.temporal.TemporalAccessor;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Writes the times of a recording. They are those of the recording's own clock, not of the
-/// browser's zone, and keep the offset of second 0 across a change of daylight saving time.
+/// Formats times within a recording. They follow the recording's own clock rather than the
+/// browser's time zone, and keep the initial UTC offset across a daylight saving change.
 ///
-/// @param start second 0, if the recording has a calendar
-/// @param offset of `start` from UTC, if the recording states it
+/// @param start the date and time at second 0, if the recording has a date
+/// @param offset the UTC offset of `start`, if the recording states it
 public record Timeline(Optional<LocalDateTime> start, Optional<ZoneOffset> offset) {
   private static final DateTimeFormatter MOMENT =
       DateTimeFormatter.ofPattern("d MMM uuuu, HH:mm:ss.SSS", Locale.ENGLISH);
 
-  /// @param start as in a report. Without a date, times count from the start of the recording
+  /// @param start the start time in a report's format. If it has no date, times count from the
+  ///   start of the recording
   static Timeline of(Optional<String> start) {
     try {
       Optional<TemporalAccessor> parsed = start.map(DateTimeFormatter.ISO_DATE_TIME::parse);

@@ -1,5 +1,9 @@
-/// The pages for monitor data: the list of recordings, the questions before an analysis, and its
-/// result with charts.
+/// The pages for analysing patient-monitor recordings.
+///
+/// Start with [ListPages], which lists a folder's recordings and registers this package's routes.
+/// When the user selects recordings, [StartPages] builds a [Plan], asks any open [Question] about
+/// how to read the files, and starts one job per recording. Each job writes to a [ResultFolder].
+/// [ResultPages] renders the report from there, and [ChartData] serves the data for its charts.
 @NullMarked
 package dev.millrace.console.analyses;
 

@@ -26,12 +26,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The page of backups, and its dialogs.
+/// The Backup page and its dialogs.
 public final class BackupPages {
 
   public static final String PATH = "/backup";
 
-  /// The fields of the form for an S3 server, and their variables.
+  /// Maps the fields of the S3 target form to the variables that they set.
   private static final Map<String, String> VARIABLES =
       Map.of(
           "accessKey",
@@ -104,12 +104,12 @@ public final class BackupPages {
     return request.call(BackupOperations.STATUS);
   }
 
-  /// The address of an action on a target.
+  /// Returns the URL of an action on a backup target.
   public static String url(String action, String target) {
     return Url.of(PATH + "/" + action, "target", target);
   }
 
-  /// One sentence on the age of the last good backup.
+  /// Returns a sentence that gives the age of the last successful backup.
   public static String summary(BackupStatus status, ConsoleRequest request) {
     return status
         .lastGoodMillis()
@@ -130,7 +130,7 @@ public final class BackupPages {
             : formats.count(age.toMinutes(), "minute");
   }
 
-  /// What a task is, as a noun.
+  /// Returns the noun that describes a task, such as `backup` or `restore`.
   public static String name(BackupTask task) {
     return switch (task.request().action()) {
       case RUN, SCHEDULED -> "backup";

@@ -24,10 +24,10 @@ import java.util.stream.Stream;
 /// Restores files from a backup. A dry run produces the [ChangePreview], and a second one checks it
 /// after the user has confirmed. By default, only missing files are restored.
 public final class PutBack {
-  /// The dialog with a plan.
+  /// The dialog that previews a restore.
   ///
-  /// @param report absent while the dry run goes on
-  /// @param outdated whether it replaces a preview that was confirmed but is no longer true
+  /// @param report the dry run's report, or empty while it is still running
+  /// @param outdated whether this dialog replaces a confirmed preview that is no longer accurate
   public record Question(
       String action,
       GetFiles files,
@@ -77,7 +77,8 @@ public final class PutBack {
         false);
   }
 
-  /// The picked folder, or the one typed into the form of release 0.5. Its bucket must exist.
+  /// Returns the destination folder, if the user chose a different one. It comes from the picker,
+  /// or from the text field of release 0.5's form. Its bucket must exist.
   private Optional<String> otherFolder() {
     Form form = request.form();
     Optional<Folder> folder =
@@ -89,7 +90,8 @@ public final class PutBack {
     return folder.map(Folder::path);
   }
 
-  /// Waits for a dry run, or starts another to check a confirmed preview or to show other choices.
+  /// Handles the next request of a restore. It either polls the current dry run, or starts a new
+  /// one to check a confirmed preview or to show the effect of different choices.
   void proceed() {
     Form form = request.form();
     if (!form.checked("seen")) {
@@ -110,7 +112,7 @@ public final class PutBack {
         files.choices().equals(Optional.of(chosen)));
   }
 
-  /// @param checking whether the dry run repeats a confirmed preview
+  /// @param checking whether this dry run rechecks a preview that the user has confirmed
   private void show(String id, boolean checking) {
     BackupTask task = task(id);
     GetFiles files = task.request().files().orElseThrow();
@@ -152,7 +154,8 @@ public final class PutBack {
             checking && plan.isPresent()));
   }
 
-  /// Everything that goes to another folder is a copy, so a file that has moved needs no question.
+  /// Returns whether a restore can proceed without confirmation. Everything restored to another
+  /// folder is a copy, so a warning about a moved file doesn't count there.
   private static boolean harmless(GetFiles files, ChangePlan plan) {
     return plan.warnings().stream()
         .allMatch(
@@ -167,7 +170,8 @@ public final class PutBack {
     return task;
   }
 
-  /// The plan says where replacing a file destroys it, so that needs no second permission.
+  /// Starts a dry run or the real restore. The preview already shows where replacing a file
+  /// destroys it, so replacing needs no second confirmation.
   private BackupTask start(
       String target, GetFiles files, Choices choices, boolean dryRun, Optional<Long> cutoff) {
     var chosen =

@@ -15,13 +15,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The pages on which an administrator browses a snapshot, and puts files back.
+/// The pages on which an administrator browses a snapshot and restores files from it.
 public final class SnapshotPages {
   static final String PATH = BackupPages.PATH + "/files";
 
-  /// A folder of a snapshot.
+  /// A folder in a snapshot.
   ///
-  /// @param folder `BUCKET/PREFIX/`, or empty for the list of buckets
+  /// @param folder `BUCKET/PREFIX/`, or an empty string for the list of buckets
   public record Place(String target, String snapshot, String folder) {
     static Place of(ConsoleRequest request) {
       Form query = request.query();
@@ -32,22 +32,22 @@ public final class SnapshotPages {
       return new Place(target, snapshot, folder + name);
     }
 
-    /// The address of its page, or of an action on it.
+    /// Returns the URL of this folder's page, or of an action on the folder.
     public String url(String action) {
       return Url.of(PATH + action, "target", target, "snapshot", snapshot, "folder", folder);
     }
   }
 
-  /// A page of a folder.
+  /// One page of a folder's listing.
   ///
-  /// @param crumbs the last one is the folder itself
+  /// @param crumbs the breadcrumbs, ending with the folder itself
   public record View(Place place, SnapshotFolder listing, List<Breadcrumb> crumbs, boolean first) {}
 
-  /// What is to be put back.
+  /// The files selected for a restore.
   ///
-  /// @param names empty for the whole folder
+  /// @param names the selected names, or empty for the whole folder
   /// @param bucketExists whether the store still has the original bucket
-  /// @param picker present when the files go to another folder
+  /// @param picker the folder picker, present if the files are restored to another folder
   public record Selection(
       Place place, List<String> names, boolean bucketExists, Optional<Picker> picker) {}
 

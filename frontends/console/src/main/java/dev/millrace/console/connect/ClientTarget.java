@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 
 /// An address for a client to connect to.
 ///
-/// @param chain the certificates that the client must be told to trust, the server's first
+/// @param chain the certificates that the client must be configured to trust, starting with the
+///   server's
 record ClientTarget(String url, List<X509Certificate> chain) {
   Optional<String> fingerprint() {
     return chain.stream().findFirst().map(it -> Fingerprint.of(it).text());

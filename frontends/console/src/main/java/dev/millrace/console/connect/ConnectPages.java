@@ -21,12 +21,12 @@ public final class ConnectPages {
     RCLONE
   }
 
-  /// The form.
+  /// The form on which the user chooses a tool and an operating system.
   ///
-  /// @param uncoveredHost the S3 host, if rclone would reject the certificate for it
+  /// @param uncoveredHost the S3 host name, if rclone would reject the certificate for that name
   public record Choice(ClientSystem system, boolean localOnly, Optional<String> uncoveredHost) {}
 
-  /// The instructions.
+  /// The setup instructions for the chosen tool.
   ///
   /// @param credential "token" or "access key"
   public record Setup(
@@ -113,7 +113,8 @@ public final class ConnectPages {
     return request.origin() + request.exchange().external("/").replaceFirst("/$", "");
   }
 
-  /// The headers needn't be trustworthy, because they affect only the sender's own instructions.
+  /// Returns whether the request came through a reverse proxy. The headers don't have to be
+  /// trustworthy, because they affect only the sender's own instructions.
   private static boolean isProxied(ConsoleRequest request) {
     return !request.exchange().headersWithPrefix("x-forwarded-").isEmpty();
   }

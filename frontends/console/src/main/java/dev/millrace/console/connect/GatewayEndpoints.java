@@ -19,7 +19,7 @@ public record GatewayEndpoints(Supplier<List<X509Certificate>> privateChain, S3A
   public enum S3Address {
     /// On the same host as the console.
     SAME_HOST,
-    /// At an address of its own.
+    /// At a separately configured address.
     CONFIGURED,
     /// Behind a reverse proxy, which has its own certificate.
     PROXIED

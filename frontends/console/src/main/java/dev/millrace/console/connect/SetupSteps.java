@@ -11,10 +11,10 @@ public record SetupSteps(ClientSystem system, ClientTarget target, Optional<Stri
   private static final String CERTIFICATE_FILE = "\"$HOME/.millrace-certificate.pem\"";
   private static final String MOUNT_POINT = "\"$HOME/millrace-drive\"";
 
-  /// One instruction.
+  /// One step of the instructions.
   ///
-  /// @param id names the snippet's element on the page
-  /// @param snippet empty if there is nothing to paste
+  /// @param id the HTML ID of the snippet's element
+  /// @param snippet the text to paste, or an empty string if there is none
   public record Step(String id, String title, String text, String snippet) {}
 
   List<Step> commandLine(String token) {

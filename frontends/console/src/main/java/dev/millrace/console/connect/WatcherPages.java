@@ -47,7 +47,7 @@ public final class WatcherPages {
     };
   }
 
-  /// Formats a silence limit in the largest unit that divides it.
+  /// Formats the time that a watcher may stay silent, in the largest unit that divides it evenly.
   public static String period(long millis) {
     long minutes = Duration.ofMillis(millis).toMinutes();
     if (minutes % Duration.ofDays(1).toMinutes() == 0) {

@@ -5,15 +5,16 @@ import dev.millrace.client.access.Right;
 import dev.millrace.console.frame.ConsoleRequest;
 import java.util.Optional;
 
-/// The actions that a list offers for its rows.
+/// The actions that a file list offers for its rows.
 ///
-/// @param folder absent for a search, whose rows may be in any folder
+/// @param folder the listed folder, or empty for search results, whose rows may be in any folder
 public record Actions(Caller caller, Optional<Folder> folder) {
   public static Actions of(ConsoleRequest request, Folder folder) {
     return new Actions(request.caller(), Optional.of(folder));
   }
 
-  /// Whether the buttons that need a right are shown. The action itself checks each file.
+  /// Returns whether to show the buttons that need a permission. The action itself still checks
+  /// each file.
   public boolean offers(Right right) {
     return folder
         .map(it -> it.allows(caller, right))

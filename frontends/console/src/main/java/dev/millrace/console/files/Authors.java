@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Gatherers;
 
-/// Who has stored or deleted the versions on a page.
+/// The users who stored or deleted the versions shown on a page.
 public record Authors(Map<String, String> byVersion) {
   public static Authors of(ConsoleRequest request, BucketName bucket, List<Listed> versions) {
     Map<String, String> all = new HashMap<>();
@@ -21,7 +21,7 @@ public record Authors(Map<String, String> byVersion) {
     return new Authors(all);
   }
 
-  /// Words to append, such as ` by anna`. Empty when the author is not known.
+  /// Returns a suffix such as ` by anna`, or an empty string if the author is unknown.
   public String by(Listed version) {
     String author = byVersion.get(version.version().toString());
     return author == null ? "" : " by " + author;

@@ -17,20 +17,21 @@ import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// The part of a selection that one request works on. A folder may have any number of files, so the
-/// browser sends the selection again with the position of the next batch, until there is none.
+/// The part of a selection that one request processes. A folder can contain any number of files, so
+/// the browser resubmits the selection with the position of the next batch until all are done.
 ///
 /// @param entries the newest version of each key
-/// @param next the fields that the next request adds. Empty after the last batch
-/// @param covered the markers of the deleted files in selected folders whose names are in use
+/// @param next the form fields that position the next request, or empty after the last batch
+/// @param covered the delete markers of files in the selected folders whose names have since been
+///   reused
 record Batch(List<Listed> entries, Map<String, String> next, List<Listed> covered) {
   static final int ROWS = 500;
 
-  /// Changes that are sent at the same time share a commit of the catalog.
+  /// Changes are sent concurrently so that they can share a catalog commit.
   private static final int CONCURRENT_CHANGES = 16;
 
-  /// @param form has the position, except in the first request
-  /// @param deletedToo whether keys whose newest version is a delete marker are included
+  /// @param form contains the batch's position, except in the first request
+  /// @param deletedToo whether to include keys whose newest version is a delete marker
   static Batch read(Files files, Selection selection, Form form, boolean deletedToo) {
     return read(
         files,
@@ -95,10 +96,10 @@ record Batch(List<Listed> entries, Map<String, String> next, List<Listed> covere
     return new Batch(entries.stream().filter(wanted).toList(), next, covered);
   }
 
-  /// Applies a change to every entry. An entry that another request has changed or removed since it
-  /// was read is left out.
+  /// Applies a change to every entry. Entries that another request has changed or removed since
+  /// they were read are skipped.
   ///
-  /// @param change returns nothing for an entry that it leaves alone
+  /// @param change returns empty for an entry that it leaves alone
   <T> List<T> apply(Function<Listed, Optional<T>> change) {
     return entries.stream()
         .gather(Gatherers.mapConcurrent(CONCURRENT_CHANGES, entry -> unlessChanged(change, entry)))

@@ -39,7 +39,7 @@ public final class ChangePreview {
 
   /// One list in a preview.
   ///
-  /// @param lines the first of its `count` entries
+  /// @param lines the entries that are shown, which may be only the first of the `count` entries
   public record Section(String title, long count, List<String> lines) {
     public static Section of(ChangePlan.Item item) {
       return new Section(item.consequence().heading(), item.count(), item.names());
@@ -79,7 +79,8 @@ public final class ChangePreview {
     return cutoff;
   }
 
-  /// Whether the user has answered a dialog. Otherwise the action takes files as it finds them.
+  /// Returns whether the user has confirmed a dialog. If not, the action applies to the files in
+  /// their current state.
   boolean answered() {
     return form.checked("confirmed");
   }
@@ -164,7 +165,7 @@ public final class ChangePreview {
     return true;
   }
 
-  /// The keys among these that changed after the cutoff.
+  /// Returns the given keys that have changed since the cutoff.
   Set<ObjectKey> changed(BucketName bucket, Stream<ObjectKey> keys) {
     if (cutoff.isEmpty()) {
       return Set.of();
@@ -183,15 +184,15 @@ public final class ChangePreview {
     return batch.filter(it -> !changed.contains(it.key()));
   }
 
-  /// Adds a file to the final report.
+  /// Records a skipped file for the final report.
   void skip(ObjectKey key) {
     if (++skippedCount <= NAMED_FILES) {
       skippedNames.add(request.formats().name(key.value()));
     }
   }
 
-  /// A sentence about the skipped files, to append to one without a full stop. Empty if there are
-  /// none.
+  /// Returns a sentence about the skipped files, or an empty string if there are none. It begins
+  /// with a full stop, so append it to a sentence that lacks one.
   String skippedNote() {
     return skippedCount == 0
         ? ""

@@ -13,14 +13,15 @@ import dev.millrace.model.ObjectInfo;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 
-/// The lines in which two versions of a text differ.
+/// A line-by-line diff of two versions of a text file.
 ///
-/// @param lines of a unified diff, without its two header lines. Each begins with `+`, `-`, `@` or
-///   a space
+/// @param lines the lines of a unified diff, without its two header lines. Each begins with `+`,
+///   `-`, `@` or a space
 public record Comparison(ObjectInfo older, ObjectInfo newer, List<String> lines) {
   private static final int MAX_BYTES = (int) ByteUnits.MIB;
 
-  /// The time of Myers' algorithm grows with the product of these two.
+  /// The running time of Myers' diff algorithm grows with the product of `MAX_LINES` and
+  /// `MAX_CHANGES`.
   private static final int MAX_LINES = 50_000;
 
   private static final int MAX_CHANGES = 2000;
@@ -63,7 +64,8 @@ public record Comparison(ObjectInfo older, ObjectInfo newer, List<String> lines)
         ErrorCode.TOO_LARGE, "comparison: " + why + ": download both versions to compare them");
   }
 
-  /// A step of the algorithm is one added or removed line.
+  /// Aborts a diff that has too many changes. Each step of the algorithm is one added or removed
+  /// line.
   private static final class ChangeLimit implements DiffAlgorithmListener {
     @Override
     public void diffStart() {}

@@ -24,10 +24,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// What the panel beside a listing says about one file.
+/// The contents of the details panel that is shown next to a listing for one file.
 ///
-/// @param versions the newest ones, newest first
-/// @param current absent when the file is deleted
+/// @param versions the most recent versions, newest first
+/// @param current the current version, or empty if the file is deleted
 public record Details(
     Folder folder, ObjectKey key, List<Listed> versions, Optional<Current> current) {
   public static final int MAX_VERSIONS = 50;
@@ -36,7 +36,8 @@ public record Details(
 
   /// The current version of a file that is not deleted.
   ///
-  /// @param copies absent while the cluster can't tell
+  /// @param copies the state of the file's copies, or empty if the cluster can't determine it right
+  ///   now
   public record Current(ObjectInfo file, Preview preview, Why kept, Optional<Copies> copies) {
     /// The name that a visitor of an upload link gave with the file.
     public Optional<String> sender() {
@@ -59,8 +60,9 @@ public record Details(
     return new Details(Folder.containing(bucket, key.value()), key, versions, current);
   }
 
-  /// The panel must also open for a file that can't be read, because it offers the way out: its
-  /// copies, and its other versions.
+  /// Collects the details of the current version, tolerating server errors. The panel must open
+  /// even for an unreadable file, because it shows what the user needs to recover: the file's
+  /// copies and other versions.
   private static Current current(ConsoleRequest request, ObjectInfo file) {
     Files files = request.files();
     var version =
@@ -85,13 +87,13 @@ public record Details(
     }
   }
 
-  /// Unlike [Files#versions], this reads a bounded number.
+  /// Returns a key's most recent versions. Unlike [Files#versions], this reads a bounded number.
   static List<Listed> newestVersions(Files files, BucketName bucket, ObjectKey key) {
     var request = new ListRequest(bucket, key.value(), "", true, Optional.empty(), MAX_VERSIONS);
     return files.list(request).entries().stream().filter(row -> row.key().equals(key)).toList();
   }
 
-  /// The address of an action on one version.
+  /// Returns the URL of an action on one version.
   public String url(String action, Listed version) {
     return Folder.urlOf(
         new ObjectRef(folder.bucket(), key, Optional.of(version.version())), action);

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/// The bytes of files and folders. Only a preview is not sent as an attachment.
+/// Serves the contents of files, and of folders as ZIP archives. Everything except previews is sent
+/// as an attachment.
 public final class Downloads {
   private Downloads() {}
 

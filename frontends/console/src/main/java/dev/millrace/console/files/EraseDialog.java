@@ -17,15 +17,16 @@ import java.util.Optional;
 
 /// Shows an administrator what erasing a file or a folder destroys, and afterwards what remains.
 public final class EraseDialog {
-  /// The most entries of each list in the dialog.
+  /// The maximum number of entries in each of the dialog's lists.
   public static final int MAX_SHOWN = 500;
 
-  /// What the dialog shows.
+  /// The contents of the erase dialog.
   ///
-  /// @param nameInUse whether the name was chosen in the trash, and also has files that are not
-  ///   deleted
+  /// @param nameInUse whether the path was selected in the trash but also contains files that
+  ///   aren't deleted
   public record View(Selection selection, Erasure erasure, boolean nameInUse) {
-    /// What is destroyed: the live files under other names, or the rest.
+    /// Returns the items to be destroyed: live files stored under other names if `liveElsewhere` is
+    /// true, and all other items if not.
     public List<EraseOperations.Item> items(boolean liveElsewhere) {
       return erasure.items().stream().filter(it -> it.liveElsewhere() == liveElsewhere).toList();
     }

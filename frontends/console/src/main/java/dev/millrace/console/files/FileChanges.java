@@ -20,18 +20,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Deletes a selection, one [Batch] in each request.
+/// Deletes a selection, one [Batch] per request, and registers the routes for the other ways to
+/// change files.
 public final class FileChanges {
-  /// A toast with a form that sends the selection again.
+  /// A toast notification with a form that resubmits the selection, either to continue an action or
+  /// to undo it.
   ///
-  /// @param automatic whether it is the next batch. Otherwise it waits for a click
+  /// @param automatic whether the form submits itself to process the next batch, instead of waiting
+  ///   for a click
   public record FollowUp(
       String text,
       String action,
       Selection selection,
       Map<String, String> fields,
       boolean automatic) {
-    /// The text of its button.
+    /// Returns the label of the form's button.
     public String button() {
       return automatic ? "Continue" : "Undo";
     }
@@ -48,9 +51,9 @@ public final class FileChanges {
     Transfer.addTo(routes);
   }
 
-  /// The undo is for the delete markers from the time of the first to that of the last one, so that
-  /// it leaves alone what was deleted earlier. A bucket that does not keep versions has no undo,
-  /// and so asks first.
+  /// Deletes the next batch of a selection. Undo removes only the delete markers created between
+  /// the first and last marker of this deletion, so files that were deleted earlier stay deleted.
+  /// An unversioned bucket has no undo, so the user is asked to confirm first.
   public static void delete(ConsoleRequest request) {
     Selection selection = Selection.of(request);
     Files files = request.files();
@@ -123,21 +126,24 @@ public final class FileChanges {
         .anyMatch(it -> it.name().equals(bucket) && it.settings().replaces());
   }
 
-  /// What became of links, as sentences to append to one without a full stop. Empty without links.
+  /// Describes what happened to share links, in sentences to append to one that lacks a full stop.
+  /// Returns an empty string if no link was affected.
   static String linkNote(ConsoleRequest request, long moved, long suspended) {
     return sentence(
             request, moved, "link", "now points to the new name", "now point to the new name")
         + sentence(request, suspended, "link", "is suspended", "are suspended");
   }
 
-  /// A further sentence about some things, if there are any.
+  /// Returns a sentence about a number of items, to append to one that lacks a full stop. Returns
+  /// an empty string if the count is 0.
   static String sentence(ConsoleRequest request, long count, String noun, String one, String many) {
     return count == 0
         ? ""
         : ". " + request.formats().count(count, noun) + " " + (count == 1 ? one : many);
   }
 
-  /// A selected file whose key ends with a slash would stand for its whole folder.
+  /// Returns the selected keys and prefixes. A file whose key ends with a slash is left out,
+  /// because it would be taken to mean the whole folder.
   static UseOperations.Paths paths(Selection selection) {
     return new UseOperations.Paths(
         selection.folder().bucket(),
@@ -147,12 +153,12 @@ public final class FileChanges {
             .toList());
   }
 
-  /// The key that keeps an empty folder is not a file.
+  /// Counts the keys that are files, ignoring folder markers.
   static long countFiles(Stream<ObjectKey> keys) {
     return keys.filter(key -> !key.value().endsWith("/")).count();
   }
 
-  /// A name that a person has typed for a file or a folder. Slashes in it make folders.
+  /// Validates a file or folder name that the user typed. Slashes in the name create folders.
   static String checkedName(String typed) {
     String name = typed.strip();
     for (String part : name.split("/", -1)) {
@@ -166,9 +172,9 @@ public final class FileChanges {
     return name;
   }
 
-  /// Answers with the form for the next batch, if there is one.
+  /// If another batch remains, responds with the form that submits it and returns true.
   ///
-  /// @param position the fields that say where it begins
+  /// @param position the fields that say where the next batch begins
   static boolean continues(
       ConsoleRequest request,
       String action,

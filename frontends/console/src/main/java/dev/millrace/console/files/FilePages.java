@@ -18,14 +18,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What a person does with one version of a file: looks at it, compares it, restores it.
+/// The pages that preview, compare and restore versions of a file.
 public final class FilePages {
   private static final int PREVIEW_BYTES = (int) (64 * ByteUnits.KIB);
   private static final int PREVIEW_LINES = 500;
 
   /// A version with its preview.
   public record Shown(ObjectInfo file, Preview preview, Order order, Neighbours neighbours) {
-    /// The page of the folder that lists the file.
+    /// Returns the URL of the folder page on which the file is listed.
     public String listUrl() {
       return neighbours
           .page()
@@ -34,7 +34,7 @@ public final class FilePages {
                   .url("", "sort", order.parameter()));
     }
 
-    /// The preview of a neighbour, or null for a link that leads nowhere.
+    /// Returns the preview URL of the previous or next file, or null if there is none.
     public @Nullable String url(Optional<ObjectKey> neighbour) {
       return neighbour
           .map(key ->
@@ -57,7 +57,7 @@ public final class FilePages {
     routes.post("/files/{bucket}/restore", FilePages::restore);
   }
 
-  /// The version that the address of a request names.
+  /// Returns the file version specified in a request's URL.
   public static ObjectRef ref(ConsoleRequest request) {
     return new ObjectRef(
         new BucketName(request.path("bucket")),

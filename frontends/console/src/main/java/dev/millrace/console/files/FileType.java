@@ -4,11 +4,11 @@ import dev.millrace.model.ObjectKey;
 import java.util.Locale;
 import java.util.Optional;
 
-/// What the end of a file's name says about it.
+/// A file's type, as determined by its extension.
 ///
-/// @param icon a name in `icons.svg`
-/// @param mediaType of a file that browsers show or play. SVG is not among them, because it can
-///   hold scripts
+/// @param icon the name of an icon in `icons.svg`
+/// @param mediaType the media type, if browsers can show or play the file. SVG has none, because it
+///   can contain scripts
 public record FileType(String label, String icon, Optional<String> mediaType) {
   static final FileType TABLE = new FileType("Table", "table", Optional.empty());
 

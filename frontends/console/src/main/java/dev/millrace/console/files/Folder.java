@@ -13,20 +13,20 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The keys of a bucket that begin with a prefix, and the addresses of their pages. Keys travel in
-/// the query, because browsers change `..` and `//` in a path.
+/// A folder, meaning the keys in a bucket that share a prefix, and the URLs of its pages. Keys are
+/// passed in the query string, because browsers normalize `..` and `//` in a path.
 ///
-/// @param prefix empty, or it ends with a slash
+/// @param prefix either empty or ending with a slash
 public record Folder(BucketName bucket, String prefix) {
   public Folder {
     prefix = prefix.isEmpty() || prefix.endsWith("/") ? prefix : prefix + "/";
     if (!prefix.isEmpty()) {
-      // A prefix has the limits of a key.
+      // A prefix must satisfy the same limits as a key.
       var _ = new ObjectKey(prefix);
     }
   }
 
-  /// The folder that the address of a request names.
+  /// Returns the folder specified in a request's URL.
   public static Folder of(ConsoleRequest request) {
     return new Folder(new BucketName(request.path("bucket")), request.query().text("folder"));
   }
@@ -42,7 +42,7 @@ public record Folder(BucketName bucket, String prefix) {
     return new Folder(bucket, key.substring(0, key.lastIndexOf('/') + 1));
   }
 
-  /// The page of a file: its folder, with the details open.
+  /// Returns the URL of a file's folder page, with the file's details panel open.
   public static String urlOf(ObjectRef file) {
     return containing(file.bucket(), file.key().value()).url("", "file", file.key());
   }
@@ -63,12 +63,12 @@ public record Folder(BucketName bucket, String prefix) {
     return bucket + "/" + prefix;
   }
 
-  /// The key of something in this folder whose name a person has typed.
+  /// Returns the key for a name that the user typed in this folder.
   public String child(String typed) {
     return prefix + FileChanges.checkedName(typed);
   }
 
-  /// Stores the folder's marker, so that it exists without files.
+  /// Stores a folder marker, so that the folder exists even when it has no files.
   void keep(Files files) {
     if (!prefix.isEmpty() && Listing.newest(files, bucket, prefix, false).isEmpty()) {
       files.put(Files.PutRequest.of(bucket, new ObjectKey(prefix)), InputStream.nullInputStream());
@@ -101,9 +101,9 @@ public record Folder(BucketName bucket, String prefix) {
     return url("");
   }
 
-  /// The address of an action on this folder, such as `/zip`.
+  /// Returns the URL of an action on this folder, such as `/zip`.
   ///
-  /// @param parameters names and values in turn
+  /// @param parameters alternating names and values
   public String url(String action, Object... parameters) {
     return Url.of(Url.of("/files/" + bucket + action, "folder", prefix), parameters);
   }
@@ -112,7 +112,8 @@ public record Folder(BucketName bucket, String prefix) {
     return !(bucket.system() && right == Right.WRITE) && caller.may(right, bucket, prefix);
   }
 
-  /// The links to the folders above this one that the caller may open, and to this one if `itself`.
+  /// Returns breadcrumbs for the parent folders that the caller may open, and for this folder if
+  /// `itself` is true.
   public List<Breadcrumb> crumbs(ConsoleRequest request, boolean itself) {
     List<Breadcrumb> crumbs = new ArrayList<>();
     if (!prefix.isEmpty()) {

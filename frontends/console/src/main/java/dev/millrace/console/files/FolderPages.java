@@ -26,17 +26,18 @@ import java.util.stream.Stream;
 
 /// The list of a person's buckets, and the page of a folder.
 public final class FolderPages {
-  /// The head of a request has 24 KiB, and can contain the address of its page three times.
+  /// The maximum length of a page's URL. Request headers are limited to 24 KiB, and can contain
+  /// that URL three times.
   private static final int URL_CHARACTERS = (int) (7 * ByteUnits.KIB);
 
-  /// The folders at which a person's files begin.
+  /// The top-level folders that the user can access.
   ///
-  /// @param received what colleagues have shared, which is not among `folders`
+  /// @param received the items that colleagues have shared, which are not included in `folders`
   public record Roots(List<Folder> folders, List<LinkOperations.Link> received) {}
 
   /// The page of a folder.
   ///
-  /// @param sizes of the listing's folders, in the order in which they are shown
+  /// @param sizes the sizes of the listed subfolders, in display order
   public record View(
       Folder folder,
       ListQuery query,
@@ -49,7 +50,7 @@ public final class FolderPages {
       return query.deleted();
     }
 
-    /// This page at a position, with further parameters.
+    /// Returns the URL of this listing at a position, with additional parameters.
     public String url(Position position, Object... parameters) {
       String page =
           folder.url("", "deleted", deleted() ? "1" : "", "sort", query.order().parameter());
@@ -57,7 +58,7 @@ public final class FolderPages {
       return Url.of(position.addTo(page), parameters);
     }
 
-    /// Whether the listing is all that the folder has.
+    /// Returns whether this page shows the folder's entire contents.
     public boolean complete() {
       return query.position().first() && listing.next().isEmpty();
     }
@@ -82,7 +83,7 @@ public final class FolderPages {
     routes.post("/files/{bucket}/existing", FolderPages::existing);
   }
 
-  /// The folders at which the files of the person begin.
+  /// Returns the top-level folders that the user can access.
   public static List<Folder> rootsOf(ConsoleRequest request) {
     return request.files().buckets().stream()
         .flatMap(bucket -> granted(request, new Folder(bucket.name(), "")))
@@ -143,7 +144,8 @@ public final class FolderPages {
             request.call(RuleOperations.LIST_RULES, new RuleFilter(Optional.of(folder.path())))));
   }
 
-  /// The selection is of names, so that an action leaves alone what arrives afterwards.
+  /// Selects everything in a folder. The selection lists the names, so that an action doesn't
+  /// affect files that arrive later.
   private static void selectAll(ConsoleRequest request) {
     Folder folder = Folder.of(request);
     Listing all =
@@ -161,7 +163,7 @@ public final class FolderPages {
     request.redirect(folder.url());
   }
 
-  /// Makes a folder that the script of the uploads has found empty.
+  /// Creates an empty folder on behalf of the upload script.
   private static void emptyFolder(ConsoleRequest request) {
     Folder.of(request).keep(request.files());
     request.exchange().respond(new Response(204, Map.of(), new byte[0]));
@@ -181,7 +183,7 @@ public final class FolderPages {
     request.redirect(url);
   }
 
-  /// Words a failure that the API has sent to the script of the uploads.
+  /// Renders an API error that the upload script received as a console message.
   private static void refusal(ConsoleRequest request) {
     ErrorCode code = ErrorCode.ofNumber(request.form().number("code").orElse(0L).intValue());
     request.fragment(
@@ -189,7 +191,7 @@ public final class FolderPages {
         request.problem(new MillraceException(code, request.form().text("message"))));
   }
 
-  /// Tells the script of the uploads which of its files exist, as a JSON array of booleans.
+  /// Tells the upload script which of its files already exist, as a JSON array of booleans.
   private static void existing(ConsoleRequest request) {
     BucketName bucket = Folder.of(request).bucket();
     Files files = request.files();

@@ -11,20 +11,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The current files at any depth of a folder, as far as they are counted. Counting lists them, so
-/// one request counts only a limited number, and the page asks for the rest while the row is on the
-/// screen.
+/// The number and total size of the current files in a folder and its subfolders, as counted so
+/// far. Counting requires listing the files, so each request counts a limited number, and the page
+/// requests more while the folder's row is visible.
 ///
-/// @param changedMillis of the newest file; 0 without one
-/// @param rest the key after which counting goes on; absent when all are counted
+/// @param changedMillis the time of the newest file, or 0 if there is none
+/// @param rest the key after which counting continues, or empty once all files are counted
 public record FolderSize(
     Folder folder, long count, long sizeBytes, long changedMillis, Optional<String> rest) {
-  /// The keys that a page counts for all its folders together, and that each later request counts.
+  /// How many keys the initial page counts across all its folders. Each later request counts
+  /// `REQUEST_KEYS`.
   private static final int PAGE_KEYS = 5_000;
 
   private static final int REQUEST_KEYS = 25_000;
 
-  /// A larger folder is shown as "over" the size of this many files.
+  /// Counting stops at this many files, and the folder is shown as "over" the size counted so far.
   private static final long MAX_FILES = 1_000_000;
 
   public static void addTo(Routes routes) {
@@ -43,7 +44,7 @@ public record FolderSize(
         });
   }
 
-  /// The sizes for the folders of one page, in their order.
+  /// Returns the sizes of the folders on one page, in the same order.
   static List<FolderSize> of(Files files, List<Folder> folders) {
     List<FolderSize> sizes = new ArrayList<>();
     long left = PAGE_KEYS;
@@ -62,7 +63,7 @@ public record FolderSize(
     return rest.isEmpty();
   }
 
-  /// The address at which counting goes on, unless it has ended.
+  /// Returns the URL that continues the count, or empty if counting has stopped.
   public Optional<String> nextUrl() {
     if (count >= MAX_FILES) {
       return Optional.empty();

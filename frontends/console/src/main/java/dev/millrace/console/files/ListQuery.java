@@ -4,9 +4,9 @@ import dev.millrace.client.Files;
 import dev.millrace.console.frame.Form;
 import java.util.List;
 
-/// What the address of a folder's page asks for.
+/// The listing options in the URL of a folder's page.
 ///
-/// @param deleted whether the listing is of deleted files
+/// @param deleted whether to list deleted files
 public record ListQuery(boolean deleted, Order order, Position position) {
   static ListQuery of(Form query) {
 
@@ -21,8 +21,8 @@ public record ListQuery(boolean deleted, Order order, Position position) {
     return Listing.of(files, folder, order, position);
   }
 
-  /// The folders of a listing with their sizes. They are sorted by size or time only when this page
-  /// has them all, and has counted them.
+  /// Returns a listing's folders with their sizes. They are sorted by size or time only if this
+  /// page contains all of them and has fully counted them.
   List<FolderSize> sizes(Files files, Listing listing) {
     if (deleted) {
       return listing.folders().stream().map(FolderSize::uncounted).toList();
@@ -34,7 +34,7 @@ public record ListQuery(boolean deleted, Order order, Position position) {
         : sizes;
   }
 
-  /// Whether the folders of a page are in the order that was asked for.
+  /// Returns whether the folders on a page are in the requested order.
   public boolean sorts(Listing listing, List<FolderSize> sizes) {
     boolean known =
         position.first()

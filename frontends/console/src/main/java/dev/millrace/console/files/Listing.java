@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// One page of a folder. Its cost is bounded, whatever the size of the folder.
+/// One page of a folder's contents. The cost of reading it is bounded, however large the folder is.
 ///
-/// @param sorted whether it is in the order that was asked for. Otherwise it is in that of the
-///   catalog
+/// @param sorted whether the entries are in the requested order, rather than in the catalog's key
+///   order
 /// @param next where the next page begins
 public record Listing(
     List<Folder> folders, List<Listed> files, boolean sorted, Optional<Position> next) {
-  /// Sorting needs all entries of a folder, so a folder with more is not sorted.
+  /// The largest folder that is sorted. Sorting requires reading all of a folder's entries.
   public static final int SORTED_ENTRIES = 10 * Limits.PAGE_ENTRIES;
 
   static final int PAGE_ENTRIES = 100;
@@ -30,7 +30,7 @@ public record Listing(
     return new Listing(folders, List.of(), true, Optional.empty());
   }
 
-  /// What is directly in a folder. Its folders come first, by name.
+  /// Returns a page of a folder's direct children. Subfolders come first, sorted by name.
   static Listing of(Files files, Folder folder, Order order, Position from) {
     Optional<Listing> all = from.after().isEmpty() ? whole(files, folder, order) : Optional.empty();
     if (all.isPresent()) {
@@ -40,7 +40,8 @@ public record Listing(
     return new Listing(folders(folder, page), filesOf(page), false, next(page));
   }
 
-  /// All that is directly in a folder, unless it is too much to be sorted.
+  /// Returns all direct children of a folder in sorted order, or empty if there are too many to
+  /// sort.
   static Optional<Listing> whole(Files files, Folder folder, Order order) {
     List<Folder> folders = new ArrayList<>();
     List<Listed> entries = new ArrayList<>();
@@ -65,7 +66,8 @@ public record Listing(
     return Optional.empty();
   }
 
-  /// Returns the last page when deletions have left nothing after `skipped` entries.
+  /// Returns the page that starts after `skipped` entries, or the last page if deletions have left
+  /// fewer entries than that.
   private Listing page(long skipped) {
     long size = (long) folders.size() + files.size();
     long from = skipped < size ? skipped : Position.ofRow(size - 1).skipped();
@@ -81,7 +83,8 @@ public record Listing(
     return all.subList(Math.clamp(from, 0, all.size()), Math.clamp(to, 0, all.size()));
   }
 
-  /// The deleted files directly in a folder, and the folders in it that may have some.
+  /// Returns the deleted files directly in a folder, and the subfolders that may contain deleted
+  /// files.
   static Listing deleted(Files files, Folder folder, String after) {
     ListPage page = files.list(request(folder, "/", true, after));
     List<Listed> markers =
@@ -91,7 +94,8 @@ public record Listing(
     return new Listing(folders, markers, false, next(page));
   }
 
-  /// A folder with more versions than one page shows is not searched further.
+  /// Checks only the first page of versions. A folder with more is assumed to contain deleted
+  /// files.
   private static boolean mayHaveDeleted(Files files, Folder folder) {
     ListPage first = TrashRows.sample(files, folder);
     return first.next().isPresent() || TrashRows.markers(first).findAny().isPresent();
@@ -112,7 +116,7 @@ public record Listing(
         .anyMatch(entry -> path.endsWith("/") || entry.key().value().equals(path));
   }
 
-  /// The path itself, or with the first number that makes it one that does not exist.
+  /// Returns the path if it is unused, or else the path with the first number that makes it unused.
   public static String freePath(Files files, BucketName bucket, String path) {
     return IntStream.rangeClosed(1, PAGE_ENTRIES)
         .mapToObj(number -> KeyPaths.numbered(path, number))
@@ -129,7 +133,8 @@ public record Listing(
     return files.stream().mapToLong(Listed::sizeBytes).sum();
   }
 
-  /// A cursor names no version, so the older versions of its key are skipped.
+  /// Builds a listing request that starts after a key. The cursor has no version, so that key's
+  /// older versions are skipped too.
   static ListRequest request(Folder folder, String delimiter, boolean allVersions, String after) {
     Optional<ListRequest.Cursor> cursor =
         after.isEmpty()

@@ -24,17 +24,17 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Renames or moves a selection. It asks first when a file would be replaced, or when access would
-/// change. The store finishes a move by itself, and the browser only asks how far it is. A large
-/// selection is several moves, which the browser begins in turn.
+/// Renames or moves a selection, asking for confirmation if a file would be replaced or access
+/// would change. The store completes a move on its own, and the browser only polls its progress. A
+/// large selection is split into several moves, which the browser starts one after another.
 public final class MoveForm {
-  /// The most entries of each list in the dialog.
+  /// The maximum number of entries in each of the dialog's lists.
   public static final int MAX_SHOWN = 100;
 
-  /// The dialog that asks.
+  /// The confirmation dialog for a move.
   ///
-  /// @param fields send the first form again
-  /// @param outdated whether it replaces a preview that was confirmed but is no longer true
+  /// @param fields the hidden fields that resubmit the original form
+  /// @param outdated whether this dialog replaces a confirmed preview that is no longer accurate
   public record Question(
       Selection selection,
       String verb,
@@ -49,7 +49,7 @@ public final class MoveForm {
           .toList();
     }
 
-    /// The rights that can follow or stay.
+    /// Describes the permissions that can either follow the files or stay with the old path.
     public List<String> rights() {
       return plan.effects().stream().filter(Effect::optional).map(Effect::text).toList();
     }
@@ -74,7 +74,7 @@ public final class MoveForm {
     keep("join", "numbered");
   }
 
-  /// Lets the next request have these fields too.
+  /// Carries these form fields over to the next request.
   private void keep(String... names) {
     for (String name : names) {
       form.optional(name).ifPresent(value -> fields.put(name, value));
@@ -104,7 +104,7 @@ public final class MoveForm {
         new KeyScope(
             from.bucket(), KeyPaths.parent(from.path()) + name + (from.folder() ? "/" : ""));
     var form = new MoveForm(request, selection, "/rename", "name", name);
-    // A name that was typed can be corrected in its field.
+    // Don't offer to replace a file, because the user can simply type another name.
     form.progress("Rename", List.of(new Renamed(from, to)), from.folder())
         .ifPresent(progress -> form.report(progress, "Renaming", "Renamed", ""));
   }
@@ -123,7 +123,7 @@ public final class MoveForm {
         });
   }
 
-  /// Begins or continues a move. Returns empty when it has answered the request with a question
+  /// Starts or continues a move. Returns empty if it has responded with a confirmation dialog
   /// instead.
   private Optional<Progress> progress(String verb, List<Renamed> renames, boolean offersReplace) {
     // Other names have other effects, so the move is planned again after "Keep both".
@@ -164,7 +164,7 @@ public final class MoveForm {
           || (!offersReplace
               && !preview.answered()
               && plan.conflicts().contains(part.getFirst().to()))) {
-        return Optional.of(start(part)); // The store words the refusal.
+        return Optional.of(start(part)); // Let the store report the error.
       }
       all =
           new Plan(
@@ -222,7 +222,8 @@ public final class MoveForm {
         cutoff());
   }
 
-  /// Adds the earlier parts to the progress of one, and notes where the next request continues.
+  /// Adds the totals of earlier parts to the current part's progress, and records where the next
+  /// request continues.
   private Progress ofAllParts(Progress part, int index, int partCount) {
     keep("conflicts", "rights", "confirmed", "problem", "cutoff");
     lastPart = index == partCount - 1;

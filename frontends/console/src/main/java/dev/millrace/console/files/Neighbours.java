@@ -8,11 +8,12 @@ import dev.millrace.model.ObjectKey;
 import java.util.List;
 import java.util.Optional;
 
-/// The place of a file in the list of its folder.
+/// A file's position in its folder's listing, with the previous and next files.
 ///
-/// @param page the one that shows the file
+/// @param page the page of the listing that contains the file
 public record Neighbours(Position page, Optional<ObjectKey> previous, Optional<ObjectKey> next) {
-  /// A listing can't go backwards, so an unsorted folder is read from its start, at most this far.
+  /// Listings can't go backwards, so an unsorted folder is read from its start, for at most this
+  /// many pages.
   private static final int MAX_PAGES = 100;
 
   static Neighbours of(Files files, Folder folder, Order order, ObjectKey key) {

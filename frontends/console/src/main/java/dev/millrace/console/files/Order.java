@@ -8,7 +8,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The order of a folder's list. Entries that it does not tell apart are ordered by name.
+/// The sort order of a folder's listing. Ties are broken by name.
 public record Order(Column column, boolean descending) {
   static final Order BY_NAME = new Order(Column.NAME, false);
 
@@ -19,14 +19,14 @@ public record Order(Column column, boolean descending) {
     TIME
   }
 
-  /// What is compared of an entry.
+  /// The values by which an entry is sorted.
   record Key(String name, long sizeBytes, long changedMillis) {
     Key {
       name = Names.sortKey(name);
     }
   }
 
-  /// Reads what [#parameter] writes. Anything else is the order by name.
+  /// Parses the output of [#parameter]. Anything else means sorting by name.
   static Order parse(String text) {
     return Stream.of(Column.values())
         .flatMap(column -> Stream.of(new Order(column, false), new Order(column, true)))
@@ -35,12 +35,13 @@ public record Order(Column column, boolean descending) {
         .orElse(BY_NAME);
   }
 
-  /// Returns the order as text, such as `size` or `-time`. Empty for the usual order.
+  /// Returns the order as a URL parameter, such as `size` or `-time`, or an empty string for the
+  /// default order.
   public String parameter() {
     return equals(BY_NAME) ? "" : (descending ? "-" : "") + column.name().toLowerCase(Locale.ROOT);
   }
 
-  /// The order after a click on a column. The largest and the newest come first.
+  /// Returns the order after a click on a column heading. Size and time start in descending order.
   public Order clicked(Column other) {
     return new Order(other, other == column ? !descending : other != Column.NAME);
   }

@@ -12,41 +12,40 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A part of a form in which a person walks through folders. It picks either one folder, which it
-/// sends as `target`, or files and folders, which it sends as `input`. Both are paths that begin
-/// with their bucket.
+/// A form control for browsing folders. It picks either one folder, submitted as `target`, or any
+/// number of files and folders, submitted as `input`. Both are paths that begin with the bucket.
 ///
-/// @param inputs whether it picks files and folders
-/// @param open the folder that it shows; absent for the list of buckets
-/// @param chosen the inputs that are picked so far
+/// @param inputs whether it picks several files and folders rather than one folder
+/// @param open the folder being shown, or empty for the list of buckets
+/// @param chosen the inputs picked so far
 public record Picker(boolean inputs, Optional<Folder> open, Listing listing, List<String> chosen) {
   public static void addTo(Routes routes) {
-    // A POST, because the inputs that are picked may not fit into an address.
+    // Use POST, because the picked inputs may not fit into a URL.
     routes.post("/picker", Picker::walk);
     routes.post("/picker/new-folder", Picker::makeFolder);
   }
 
-  /// Begins at `near` if the person may store files there.
+  /// Creates a folder picker, which starts at `near` if the user may store files there.
   public static Picker ofFolder(ConsoleRequest request, Optional<Folder> near) {
     Optional<Folder> open = near.filter(it -> it.allows(request.caller(), Right.WRITE));
     return of(request, false, open.or(() -> onlyRoot(request)), List.of());
   }
 
-  /// Lists nothing but the chosen inputs, if there are any.
+  /// Creates an input picker. If inputs have already been chosen, it lists only those.
   public static Picker ofInputs(ConsoleRequest request, List<String> chosen) {
     return chosen.isEmpty()
         ? of(request, true, onlyRoot(request), chosen)
         : new Picker(true, Optional.empty(), Listing.of(List.of()), chosen);
   }
 
-  /// Begins at `near` if the person may read it.
+  /// Creates an input picker, which starts at `near` if the user may read that folder.
   public static Picker ofInputs(
       ConsoleRequest request, List<String> chosen, Optional<Folder> near) {
     Optional<Folder> open = near.filter(it -> it.allows(request.caller(), Right.READ));
     return open.isPresent() ? of(request, true, open, chosen) : ofInputs(request, chosen);
   }
 
-  /// The folder that a form has picked, or the new one whose name was typed into it.
+  /// Returns the folder picked in a form, or the new subfolder whose name the user typed.
   public static Folder target(ConsoleRequest request) {
     return request.form().decoded("target").stream()
         .findFirst()
@@ -92,12 +91,12 @@ public record Picker(boolean inputs, Optional<Folder> open, Listing listing, Lis
         .map(List::getFirst);
   }
 
-  /// The address that shows another folder, or the buckets for an empty path.
+  /// Returns the URL that opens another folder, or the list of buckets if the path is empty.
   public String url(String path) {
     return Url.of("/picker", "inputs", inputs ? "1" : "", "open", path);
   }
 
-  /// The address of the next page, if that can have something to pick.
+  /// Returns the URL of the next page, if that page could contain something to pick.
   public Optional<String> moreUrl() {
     if (!inputs && listing.sorted() && !listing.files().isEmpty()) {
       return Optional.empty();
@@ -105,7 +104,8 @@ public record Picker(boolean inputs, Optional<Folder> open, Listing listing, Lis
     return listing.next().map(next -> next.addTo(url(open.orElseThrow().path())));
   }
 
-  /// The paths to show: those of the listing, after the chosen ones that it lacks.
+  /// Returns the paths to show: chosen inputs that aren't in the current listing, followed by the
+  /// listing.
   public List<String> paths() {
     List<String> listed = new ArrayList<>(listing.folders().stream().map(Folder::path).toList());
     if (inputs) {
@@ -115,7 +115,7 @@ public record Picker(boolean inputs, Optional<Folder> open, Listing listing, Lis
         .toList();
   }
 
-  /// What is directly in the open folder is shown without its path.
+  /// Returns the label for a path. Direct children of the open folder are shown by name only.
   public String label(String path) {
     boolean direct = KeyPaths.parent(path).equals(open.map(Folder::path).orElse(""));
     return direct && !KeyPaths.name(path).isEmpty() ? KeyPaths.name(path) : path;

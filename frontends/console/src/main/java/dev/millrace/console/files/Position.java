@@ -5,8 +5,8 @@ import dev.millrace.console.frame.Url;
 
 /// Where a page of a listing begins.
 ///
-/// @param after a key, in a listing that follows the order of the catalog; otherwise empty
-/// @param skipped the entries before the page, in a listing that is sorted; otherwise 0
+/// @param after the preceding key if the listing is in catalog order, or else an empty string
+/// @param skipped the number of preceding entries if the listing is sorted, or else 0
 public record Position(String after, long skipped) {
   public static final Position FIRST = new Position("", 0);
 

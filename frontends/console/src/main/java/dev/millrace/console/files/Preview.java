@@ -25,7 +25,7 @@ public sealed interface Preview {
   long IMAGE_BYTES = 20 * ByteUnits.MIB;
   int COLUMNS = 50;
 
-  /// The bytes that are read to find how a table is written. A query reads as many.
+  /// How many bytes are read to detect a table's format. A SQL query reads the same amount.
   int TABLE_HEAD_BYTES = 1 << 20;
 
   /// Whether this shows all of the file.
@@ -39,23 +39,23 @@ public sealed interface Preview {
 
   record Lines(String text, boolean whole) implements Preview {}
 
-  /// A table whose first row is its head.
+  /// A table whose first row is its header.
   ///
-  /// @param title the lines above the head
+  /// @param title the lines above the header
   record Table(List<String> title, List<List<String>> rows, boolean whole) implements Preview {}
 
-  /// A table whose first rows a query fetches after the page is shown.
+  /// A Parquet table, whose first rows are fetched by a query after the page has loaded.
   record Parquet() implements Preview {}
 
   record Image() implements Preview {}
 
-  /// An image that the server converts, because browsers lack its format or its depth, or it is
-  /// large.
+  /// An image that the server converts, because it is large or browsers don't support its format or
+  /// bit depth.
   record Converted() implements Preview {}
 
   /// One sheet of a workbook that has several.
   ///
-  /// @param index of the sheet among `names`
+  /// @param index the sheet's position in `names`
   record Sheet(List<String> names, int index, Preview rows) implements Preview {
     @Override
     public boolean whole() {
@@ -66,18 +66,19 @@ public sealed interface Preview {
   /// A PDF, a sound or a video, which the browser shows or plays itself.
   record Media(String type) implements Preview {}
 
-  /// An empty or binary file, or a large image.
+  /// No preview is available, because the file is empty, binary or too large.
   record None() implements Preview {}
 
   /// A file whose bytes could not be read.
   record Unreadable() implements Preview {}
 
-  /// Shows about `mostBytes` of a text, and at most `mostLines` lines or rows of them.
+  /// Builds a preview from about the first `mostBytes` of a text file, showing at most `mostLines`
+  /// lines or rows.
   static Preview of(Files files, ObjectInfo file, int mostBytes, int mostLines) {
     return of(files, file, mostBytes, mostLines, 0);
   }
 
-  /// Shows the sheet with this index, if the file is a workbook.
+  /// Builds a preview, showing the sheet with the given index if the file is a workbook.
   static Preview of(Files files, ObjectInfo file, int mostBytes, int mostLines, int sheet) {
     FileType type = FileType.of(file.key());
     if (file.sizeBytes() == 0) {
@@ -161,7 +162,7 @@ public sealed interface Preview {
         whole && text.lines().count() <= mostLines);
   }
 
-  /// The rows in the first lines of a file. Absent when it has no table there.
+  /// Parses the first lines of a file as a table. Returns empty if they don't contain one.
   private static Optional<Preview> table(
       Source file, long lines, int cellChars, boolean whole, int mostRows) {
     TableHead head;
@@ -202,7 +203,7 @@ public sealed interface Preview {
         whole && fits);
   }
 
-  /// Whether the name is that of an image which the server can decode.
+  /// Returns whether the key's extension is that of an image format that the server can decode.
   public static boolean converts(ObjectKey key) {
     return converts(key.value());
   }

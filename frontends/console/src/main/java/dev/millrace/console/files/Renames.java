@@ -17,12 +17,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The old and new names of a selection, in parts that each fit into one move. The parts depend on
-/// the selection alone, so each request finds the same. Not thread-safe.
+/// The old and new names of a selection, split into parts that each fit into one move. The split
+/// depends only on the selection, so every request computes the same parts. Not thread-safe.
 final class Renames {
   private static final int PART_NAMES = 250;
 
-  /// The record of a move also holds the analyses and results that go along.
+  /// Leaves space in a move's record for the analyses and results that move along with the files.
   private static final int PART_BYTES = RecordChange.VALUE_BYTES / 4;
 
   private final Files files;
@@ -34,13 +34,13 @@ final class Renames {
 
   private final Map<KeyScope, Integer> numbers = new HashMap<>();
 
-  /// @param keepsBoth whether a new name that is taken gets a number
+  /// @param keepsBoth whether to add a number to a new name that is already taken
   Renames(Files files, List<Renamed> all, boolean keepsBoth) {
     this.files = files;
     this.keepsBoth = keepsBoth;
     List<Renamed> moving = all.stream().filter(it -> !it.from().equals(it.to())).toList();
     int bytes = 0;
-    // When nothing would move, the store words the refusal.
+    // If nothing would move, keep the items, so that the store reports the error.
     for (Renamed one : moving.isEmpty() ? all : moving) {
       if (parts.isEmpty() || parts.getLast().size() == PART_NAMES || bytes > PART_BYTES) {
         parts.add(new ArrayList<>());
@@ -74,7 +74,8 @@ final class Renames {
         && Listing.exists(files, name.bucket(), AnalysisResults.beside(name.path()));
   }
 
-  /// A name that no deleted file has either, so that no two files get one history.
+  /// Returns a numbered name that not even a deleted file has, so that two files never share a
+  /// version history.
   private KeyScope unused(KeyScope wanted) {
     while (true) {
       var name =

@@ -22,13 +22,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// What the address of a search asks for. A text is empty when it is not given.
+/// The search parameters in a URL. Parameters that aren't given are empty strings.
 ///
-/// @param in the path of the folder that is searched
-/// @param near the path of the folder in which the person typed the words
-/// @param from the first day, as in `2026-03-01`; `to` is the last
-/// @param sort as [Order#parse] reads it. Without it, matches are shown as they are found
-/// @param deleted whether the trash is searched instead of the current files
+/// @param in the path of the folder to search
+/// @param near the path of the folder in which the user typed the search
+/// @param from the first day, such as `2026-03-01`; `to` is the last day
+/// @param sort the order, as [Order#parse] reads it. If it is empty, matches are shown as they are
+///   found
+/// @param deleted whether to search the trash instead of the current files
 public record Search(
     String words,
     String in,
@@ -38,12 +39,12 @@ public record Search(
     String to,
     String sort,
     boolean deleted) {
-  /// Sorting and selecting need all matches, and give up after this time.
+  /// The time limit for sorting or selecting matches, both of which need all matches.
   private static final Duration LONGEST_WALK = Duration.ofSeconds(20);
 
   /// A page of matches.
   ///
-  /// @param complete whether the search has looked everywhere
+  /// @param complete whether the search has covered all files
   public record Page(List<Match> matches, boolean complete, Optional<Position> next) {}
 
   static Search of(Form query) {
@@ -89,7 +90,8 @@ public record Search(
         deleted ? "1" : "");
   }
 
-  /// Takes one step, unless the matches are sorted.
+  /// Returns a page of matches. An unsorted search takes a single step, but a sorted one must look
+  /// at all matches.
   Page read(ConsoleRequest request, Position position, int most) {
     if (!sort.isEmpty()) {
       return sorted(request, Math.clamp(position.skipped(), 0, Listing.SORTED_ENTRIES));
@@ -99,7 +101,8 @@ public record Search(
     return new Page(found.matches(), found.next().isEmpty(), found.next().map(Position::afterKey));
   }
 
-  /// Keeps only the matches up to the end of the page, and one that shows that more follow.
+  /// Returns a sorted page. To bound memory, it keeps only the matches up to the end of the page,
+  /// plus one to detect whether more follow.
   private Page sorted(ConsoleRequest request, int skipped) {
     int end = skipped + Listing.PAGE_ENTRIES;
     Order order = Order.parse(sort);
@@ -127,7 +130,7 @@ public record Search(
             : Optional.empty());
   }
 
-  /// Hands the matches of each step to `action`, and returns whether these were all.
+  /// Passes each step's matches to `action`, and returns whether the search finished in time.
   boolean walk(ConsoleRequest request, Consumer<List<Match>> action) {
     return walk(request, LONGEST_WALK, action);
   }

@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The page of a search. It shows the matches of the first step at once, and asks for further steps
-/// until it is full.
+/// The search results page. It shows the first step's matches immediately, and requests further
+/// steps until the page is full.
 public final class SearchPages {
-  /// The page, or its continuation.
+  /// The search results page, or a continuation of it.
   ///
-  /// @param shown the rows of the page, with those of this step
+  /// @param shown the number of rows on the page, including those from this step
   /// @param places the paths of the folders to which the search can be narrowed
   public record View(
       Search search, Position position, Search.Page page, int shown, List<String> places) {
@@ -57,7 +57,8 @@ public final class SearchPages {
         "files/search", new View(search, position, page, before + page.matches().size(), places));
   }
 
-  /// Names a match in a selection. A bucket and a colleague's single file can't be selected.
+  /// Returns the value that represents a match in a selection. Buckets, and single files shared by
+  /// a colleague, can't be selected.
   public static Optional<String> item(Match match) {
     return match.path().isEmpty() || match.share().isPresent()
         ? Optional.empty()
@@ -84,7 +85,7 @@ public final class SearchPages {
     request.fragment("files/all", String.join(" ", items));
   }
 
-  /// Passes selected matches on to the action of the folder that holds them all.
+  /// Forwards an action on selected matches to the route of their common parent folder.
   private static void act(ConsoleRequest request) {
     Folder folder = Selection.commonFolder(request.form());
     request.repeatAt(Actions.of(request, folder).url("/" + Url.encode(request.path("action"))));

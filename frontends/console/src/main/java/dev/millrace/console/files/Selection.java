@@ -22,12 +22,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The files and folders that a form names, in the fields `file` and `subfolder`. The field `items`
-/// has any number of them, each as [#item] writes it, with spaces between them.
+/// The files and folders selected in a form. They come from the `file` and `subfolder` fields, and
+/// from `items`, a space-separated list of values written by [#item].
 ///
-/// @param folder the one on the screen
+/// @param folder the folder being displayed
 public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folders) {
-  /// The most names. A selected folder counts as one.
+  /// The maximum number of selected items. A folder counts as one item.
   static final int MAX_NAMES = Listing.SORTED_ENTRIES;
 
   private record Item(BucketName bucket, String path, boolean folder) {
@@ -50,7 +50,8 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
     }
   }
 
-  /// Leaves out the `items` that are in a selected folder, as matches of a search can be.
+  /// Reads the selection from a request. Entries of `items` that are inside a selected folder, as
+  /// search results can be, are left out.
   public static Selection of(ConsoleRequest request) {
     Folder folder = Folder.of(request);
     Form form = request.form();
@@ -103,12 +104,12 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
         "Select at most " + MAX_NAMES + " items, or select the folder that contains them");
   }
 
-  /// Names a file or a folder with its bucket, in a text without spaces.
+  /// Encodes a file or folder, including its bucket, as a string without spaces.
   public static String item(BucketName bucket, String path, boolean isFolder) {
     return bucket + "/" + Url.encode(path) + (isFolder ? "/" : "");
   }
 
-  /// The value of the field `items` that sends this selection again.
+  /// Returns the value of the `items` field that resubmits this selection.
   public String items() {
     return Stream.concat(
             files.stream().map(key -> item(folder.bucket(), key.value(), false)),
@@ -126,8 +127,8 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
         .toList();
   }
 
-  /// Returns the selected keys and prefixes, for calls that tell a folder by the slash at its end.
-  /// Refuses a file with such a name.
+  /// Returns the selected keys and prefixes, for calls that recognize a folder by its trailing
+  /// slash. Fails if a selected file's name ends with a slash.
   public List<String> paths() {
     if (files.stream().anyMatch(key -> key.value().endsWith("/"))) {
       throw invalid("A selected file has a name that ends with '/'. Select its folder instead");
@@ -147,7 +148,8 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
         .toList();
   }
 
-  /// An example of an item that keeps its folder because some selected items have the same name.
+  /// Returns an example of an item that keeps part of its path at the destination, because several
+  /// selected items have the same name.
   public Optional<String> keptPath() {
     return KeyPaths.distinctNames(keys()).stream()
         .filter(it -> !KeyPaths.parent(it).isEmpty())
@@ -159,14 +161,15 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
     return files.isEmpty() ? folders.getFirst().name() : Folder.nameOf(files.getFirst());
   }
 
-  /// Keeps the folder on the screen in existence when the selection was all that it had.
+  /// Keeps the displayed folder from disappearing when the selection was its entire contents.
   void keepFolder(Files stored) {
     try {
       if (!folders.contains(folder) && !Listing.exists(stored, folder.bucket(), folder.prefix())) {
         folder.keep(stored);
       }
     } catch (MillraceException _) {
-      // The files are gone as asked, also for a person who has no right or no space to write.
+      // The action itself succeeded, even if the user lacks the permission or the space to write a
+      // folder marker.
     }
   }
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Makes one share link for a selection.
+/// The dialogs that create a share link or an upload link for a selection.
 public final class ShareDialog {
 
   private ShareDialog() {}

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The keys and prefixes in a listing that have a working link.
+/// Finds the files and folders in a listing that have an active share link.
 public final class SharedNames {
   private SharedNames() {}
 

@@ -28,14 +28,15 @@ final class TextDecoder {
 
   private static Charset charset(byte[] bytes) {
     for (Charset wide : List.of(UTF_16LE, UTF_16BE)) {
-      // UTF-16 that has no byte order mark is known by its characters from ASCII.
+      // Recognize UTF-16 without a byte order mark by its share of ASCII characters.
       String text = new String(bytes, wide);
       if (text.startsWith("\uFEFF")
           || text.chars().filter(c -> c > 0 && c < 0x80).count() > text.length() / 2) {
         return wide;
       }
     }
-    // UTF-8 may have a damaged or cut character. Windows-1252 hardly ever forms a valid one.
+    // Tolerate a few invalid UTF-8 characters, which may be damaged or truncated. Windows-1252 text
+    // almost never forms valid multibyte sequences.
     String text = new String(bytes, UTF_8);
     long invalid = text.chars().filter(c -> c == UNKNOWN).count();
     return 2 * invalid <= text.chars().filter(c -> c >= 0x80).count()

@@ -25,11 +25,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Asks for the folder of a move or a copy, and copies a selection there. One request copies a
-/// bounded part, and the browser sends the selection again with the position of the next. No bytes
-/// are copied.
+/// Asks for the destination of a move or copy, and copies a selection there. Each request copies a
+/// bounded part, and the browser resubmits the selection with the position of the next part. Copies
+/// share their source's chunks, so no file data is transferred.
 public final class Transfer {
-  /// A selected name costs several commits, so it counts as this many files of a folder.
+  /// Each selected item costs several commits, so it counts as this many files of a folder.
   private static final int ROWS_OF_A_NAME = 10;
 
   /// The dialog that asks for the folder.
@@ -42,7 +42,8 @@ public final class Transfer {
   private final Folder target;
   private final ChangePreview preview;
 
-  /// The selected name that is under way, its new path, and the last key that is done of it.
+  /// The index of the selected item being copied. `newPath` is its destination, and `after` is its
+  /// last copied key.
   private int index;
 
   private Optional<String> newPath;
@@ -104,7 +105,7 @@ public final class Transfer {
         selection.folder().url());
   }
 
-  /// Refuses before anything is changed.
+  /// Rejects copying a folder into itself, before anything has been changed.
   private void check() {
     for (Folder folder : selection.folders()) {
       if (target.path().startsWith(source + "/" + folder.prefix())) {
@@ -133,7 +134,9 @@ public final class Transfer {
     return new ObjectKey(to + entry.key().value().substring(path.length()));
   }
 
-  /// @return where the next step of this path begins
+  /// Copies the next batch of a selected item.
+  ///
+  /// @return the key after which the next batch begins, or empty if the item is done
   private Optional<String> copy(Renamed item) {
     String path = item.from().path();
     String to = newPath.orElseGet(() -> Listing.freePath(files, target.bucket(), item.to().path()));
@@ -155,7 +158,8 @@ public final class Transfer {
     return page.next().map(ListRequest.Cursor::key);
   }
 
-  /// Someone may have saved a file in the new folder since an earlier batch created it.
+  /// Copies entries, skipping destinations that changed after the cutoff. Someone may have saved a
+  /// file in the new folder since an earlier batch created it.
   private void copy(List<Listed> entries, String path, String to) {
     Batch batch = preview.unchanged(source, new Batch(entries, Map.of(), List.of()), preview::skip);
     Set<ObjectKey> taken =
@@ -172,7 +176,7 @@ public final class Transfer {
             .size();
   }
 
-  /// The fields of the next request. Empty when all is done.
+  /// Returns the fields that position the next request, or an empty map if the copy is complete.
   private Map<String, String> position() {
     Map<String, String> fields = new HashMap<>();
     if (index < selection.size()) {

@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// "Delete for good" and "Empty the trash": they destroy deleted files with all their versions.
+/// Permanently deletes files in the trash, with all their versions, either for a selection or by
+/// emptying the trash.
 public final class TrashPages {
-  /// The dialog that asks.
+  /// The confirmation dialog.
   public record Question(Selection selection, TrashOperations.PurgePlan planned) {}
 
   private TrashPages() {}
@@ -35,7 +36,8 @@ public final class TrashPages {
             selection, request.call(TrashOperations.PLAN_PURGE, FileChanges.paths(selection))));
   }
 
-  /// One request ends at the first folder that needs another batch.
+  /// Permanently deletes the selected files. A request stops at the first folder that needs another
+  /// batch.
   private static void purge(ConsoleRequest request) {
     Selection selection = Selection.of(request);
     Form form = request.form();

@@ -20,8 +20,9 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Restores a selection from the trash, one [Batch] in each request. It removes delete markers, so
-/// the files keep their versions and dates. A folder gets back what its last deletion removed.
+/// Restores a selection from the trash, one [Batch] per request. It removes delete markers, so the
+/// files keep their versions and dates. For a folder, it restores the files that the folder's most
+/// recent deletion removed.
 final class TrashRestore {
   private final ConsoleRequest request;
   private final Form form;
@@ -34,7 +35,7 @@ final class TrashRestore {
   /// When the user chose Undo, the time of that deletion.
   private final Optional<Long> undoneMillis;
 
-  /// The fields for the next request: which deletions are meant, and the totals so far.
+  /// The fields for the next request: which deletions to undo, and the totals so far.
   private final Map<String, String> kept = new HashMap<>();
 
   TrashRestore(ConsoleRequest request) {

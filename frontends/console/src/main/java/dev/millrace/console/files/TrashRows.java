@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// When and by whom the entries on a page of the trash were deleted.
+/// When and by whom the entries on a trash page were deleted.
 ///
-/// @param byPath by the key of a file, or the prefix of a folder
+/// @param byPath the descriptions, keyed by a file's key or a folder's prefix
 public record TrashRows(Map<String, String> byPath) {
   public static TrashRows of(ConsoleRequest request, FolderPages.View view) {
     Map<String, Listed> markers = new HashMap<>();
@@ -36,29 +36,30 @@ public record TrashRows(Map<String, String> byPath) {
     return new TrashRows(texts);
   }
 
-  /// The time and the person, or nothing outside the trash.
+  /// Returns when and by whom a path was deleted, or an empty string outside the trash.
   public String at(String path) {
     return byPath.getOrDefault(path, "");
   }
 
-  /// The first versions at any depth of a folder.
+  /// Returns the first page of versions in a folder and its subfolders.
   static ListPage sample(Files files, Folder folder) {
     return files.list(Listing.request(folder, "", true, "").limitedTo(Listing.PAGE_ENTRIES));
   }
 
-  /// The marker of the newest deleted file of each key.
+  /// Returns the delete marker of the most recently deleted file under each key.
   static Stream<Listed> markers(ListPage page) {
     return KeyHistory.of(page.entries().stream()).flatMap(it -> it.trash().stream().limit(1));
   }
 
-  /// The markers of a page, with that of the key in whose history the page ends.
+  /// Returns a page's delete markers, including that of a key whose history continues on the next
+  /// page.
   static Stream<Listed> markers(Files files, BucketName bucket, ListPage page) {
     Stream<Listed> last =
         page.next().stream().flatMap(it -> trash(files, bucket, it.key()).stream().limit(1));
     return Stream.concat(markers(page), last).distinct();
   }
 
-  /// The entries of the deleted files of one key.
+  /// Returns the versions and delete markers that belong to the deleted files under one key.
   static List<Listed> trash(Files files, BucketName bucket, String key) {
     List<Listed> history = new ArrayList<>();
     var first = new ListRequest(bucket, key, "", true, Optional.empty(), Listing.PAGE_ENTRIES);

@@ -18,8 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.CRC32C;
 import java.util.zip.GZIPOutputStream;
 
-/// The stylesheet, icons and scripts, at `/assets/NAME`. They are the resources in the folder
-/// `assets`, and some files of WebJars. Each is read and compressed once, at its first use.
+/// Serves the stylesheet, icons and scripts at `/assets/NAME`. They come from the `assets` resource
+/// folder and from WebJars. Each is read and compressed once, on first use.
 public final class Assets {
   private static final Map<String, String> TYPES =
       Map.of(
@@ -42,13 +42,13 @@ public final class Assets {
 
   private Assets() {}
 
-  /// The address of an asset's present content, which browsers keep for a year.
+  /// Returns an asset's versioned URL, which browsers may cache for a year.
   public static String url(String name) {
     return "/assets/" + name + "?v=" + asset(name).version;
   }
 
-  /// Sends an asset. Unless its address has the version, a browser asks each time whether it has
-  /// changed.
+  /// Sends an asset. If the URL doesn't contain the current version, browsers must revalidate it on
+  /// each use.
   static void serve(Exchange exchange, String name) {
     Asset asset = asset(name);
     boolean versioned = exchange.rawQuery().equals("v=" + asset.version);

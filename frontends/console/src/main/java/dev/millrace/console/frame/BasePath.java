@@ -4,10 +4,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Moves the addresses in a rendered page below the path of a proxy, so that templates need not
-/// know it. Pure. See decision 196.
+/// Adds a reverse proxy's path prefix to the URLs in a rendered page, so that templates don't have
+/// to know about it. Pure. See decision 196.
 final class BasePath {
-  /// The attributes that hold an address.
+  /// The attributes that contain a URL.
   static final Set<String> ATTRIBUTES =
       Set.of(
           "href",
@@ -29,7 +29,7 @@ final class BasePath {
 
   private BasePath() {}
 
-  /// @param root takes the place of the first slash of each absolute path
+  /// @param root replaces the leading slash of each absolute path
   static String addTo(String html, String root) {
     if (root.equals("/")) {
       return html;

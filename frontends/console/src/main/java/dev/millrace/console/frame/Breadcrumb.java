@@ -1,4 +1,4 @@
 package dev.millrace.console.frame;
 
-/// A link to a page above the present one.
+/// A link to a parent of the current page.
 public record Breadcrumb(String label, String url) {}

@@ -1,9 +1,10 @@
 package dev.millrace.console.frame;
 
-/// A question before a change that can't be undone, for the template `frame/confirm`.
+/// A confirmation dialog for a change that can't be undone, rendered by the `frame/confirm`
+/// template.
 ///
-/// @param action where the answer is sent
-/// @param submit the words on the button
+/// @param action the URL to which the confirmation is posted
+/// @param submit the button's label
 public record Confirmation(String title, String text, String action, String submit) {
   /// Opens the dialog.
   public void ask(ConsoleRequest request) {

@@ -26,18 +26,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// One request of a browser: who asks, what was sent, and the ways to answer. Not thread-safe.
+/// One request from a browser. It provides the caller, the submitted fields, and the methods for
+/// responding. Not thread-safe.
 ///
-/// A template is named by its path in `src/main/jte` without `.jte`, and has the parameters
+/// A template is identified by its path in `src/main/jte` without `.jte`, and has the parameters
 /// `request` and `view`.
 ///
-/// htmx sends all links and forms. A new page replaces only the element `#app`, so uploads and
-/// toasts go on. A form that fails stays as it is, and `console.js` puts the message into it.
+/// htmx handles all links and forms. A new page replaces only the `#app` element, so uploads and
+/// toasts survive navigation. A form that fails stays on screen, and `console.js` inserts the error
+/// message into it.
 public final class ConsoleRequest {
   /// `console.js` sets this cookie.
   private static final Pattern ZONE_COOKIE = Pattern.compile("(?:^|; ?)millrace-zone=([^;]*)");
 
-  /// The largest selection, with names of 400 characters after they were encoded twice.
+  /// The maximum form size, which fits the largest selection with names of 400 characters after
+  /// double encoding.
   private static final int FORM_BYTES = (int) (4 * ByteUnits.MIB);
 
   private static final int ANONYMOUS_FORM_BYTES = (int) (64 * ByteUnits.KIB);
@@ -69,7 +72,8 @@ public final class ConsoleRequest {
     this.caller = Caller.anonymous(exchange.clientAddress());
   }
 
-  /// Makes the owner of the session cookie the caller. UNAUTHENTICATED when the session has ended.
+  /// Authenticates the caller from the session cookie. Fails with UNAUTHENTICATED if the session
+  /// has ended.
   public void authenticate() {
     String token =
         exchange
@@ -84,7 +88,8 @@ public final class ConsoleRequest {
   }
 
   private Caller callerOf(String token, String address) {
-    // A page makes these requests by itself, also while the person is away.
+    // Pages send these requests automatically, even while the user is away, so they don't count as
+    // activity.
     if (exchange.path().equals("/events") || exchange.header("Millrace-Background").isPresent()) {
       return access.authenticateInBackground(token, address, exchange.confidential());
     }
@@ -131,7 +136,7 @@ public final class ConsoleRequest {
     return clock;
   }
 
-  /// The value of a name in the route's template.
+  /// Returns the value of a variable in the route's path template.
   public String path(String name) {
     return Objects.requireNonNull(path.get(name), name);
   }
@@ -143,7 +148,7 @@ public final class ConsoleRequest {
     return query;
   }
 
-  /// The fields in the body.
+  /// Returns the form fields in the request body.
   public Form form() {
     if (form == null) {
       byte[] body = exchange.body(signedIn() ? FORM_BYTES : ANONYMOUS_FORM_BYTES);
@@ -160,12 +165,12 @@ public final class ConsoleRequest {
     return formats;
   }
 
-  /// The scheme, host and port by which the browser calls this console.
+  /// Returns the scheme, host and port that the browser used to reach this console.
   public String origin() {
     return (exchange.secure() ? "https://" : "http://") + exchange.header("Host").orElse("");
   }
 
-  /// Lets the answer set the session cookie. It lasts until the browser closes.
+  /// Sets the session cookie in the response. The cookie lasts until the browser closes.
   public void beginSession(String token) {
     exchange.setCookie(Access.SESSION_COOKIE, token, Optional.empty());
   }
@@ -174,12 +179,12 @@ public final class ConsoleRequest {
     exchange.clearCookie(Access.SESSION_COOKIE);
   }
 
-  /// Adds a header field to the answer.
+  /// Adds a header to the response.
   public void header(String name, String value) {
     headers.put(name, value);
   }
 
-  /// Answers with a whole page.
+  /// Responds with a whole page.
   public void page(String template, Object view) {
     page(200, template, view);
   }
@@ -193,7 +198,7 @@ public final class ConsoleRequest {
     send(status, template, view);
   }
 
-  /// Answers with a part of a page, for the element that the request has as its `hx-target`.
+  /// Responds with a page fragment, which replaces the request's `hx-target` element.
   public void fragment(String template, Object view) {
     header("HX-Push-Url", "false");
     send(200, template, view);
@@ -206,13 +211,13 @@ public final class ConsoleRequest {
     fragment(template, view);
   }
 
-  /// Answers a change: shows `message` as a toast, and then the page at `url`.
+  /// Responds to a completed change by showing `message` as a toast and loading the page at `url`.
   public void done(String message, String url) {
     done("frame/message", message, url);
   }
 
-  /// Answers a change with a template that uses `frame.toast`, and then the page at `url`. The page
-  /// stays when `url` is empty.
+  /// Responds to a completed change with a template that uses `frame.toast`, and loads the page at
+  /// `url`. If `url` is empty, the current page stays.
   public void done(String template, Object view, String url) {
     if (!fromHtmx() && !url.isEmpty()) {
       redirect(url);
@@ -226,19 +231,19 @@ public final class ConsoleRequest {
     fragment(template, view);
   }
 
-  /// Leads to another page of the console.
+  /// Redirects to another console page.
   public void redirect(String url) {
     header("Location", url);
     exchange.respond(new Response(303, headers, new byte[0]));
   }
 
-  /// Makes the browser send the same form to another address.
+  /// Makes the browser resubmit the same form to another URL.
   public void repeatAt(String url) {
     header("Location", url);
     exchange.respond(new Response(307, headers, new byte[0]));
   }
 
-  /// Makes the browser load a page from the start, as it must when the person changes.
+  /// Makes the browser do a full page load, which is required when the signed-in user changes.
   public void reload(String url) {
     if (fromHtmx()) {
       header("HX-Redirect", exchange.external(url));
@@ -248,7 +253,8 @@ public final class ConsoleRequest {
     }
   }
 
-  /// A loaded page stays as it is, and asks for the password in a dialog.
+  /// Asks the user to sign in. A page that is already loaded stays open and asks for the password
+  /// in a dialog.
   void askToSignIn() {
     if (fromHtmx()) {
       header("Millrace-Session", "ended");
@@ -260,7 +266,8 @@ public final class ConsoleRequest {
     }
   }
 
-  /// Words a failure for the caller, with buttons for the folder that the address names.
+  /// Converts a failure to a message for the caller, with buttons for the folder in the request's
+  /// URL.
   public Problem problem(MillraceException failure) {
     Optional<KeyScope> folder =
         Failures.emptyOn(

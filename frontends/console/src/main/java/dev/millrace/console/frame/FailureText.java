@@ -9,14 +9,15 @@ import dev.millrace.model.TaskFailure;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// A stored failure in the console's own words, which it builds from the failure's [ErrorInfo]. If
-/// it has no wording for the reason, or the record is from an earlier release, it shows the message
-/// without the advice that needs a terminal. All parts are plain text.
+/// The console's wording of a stored failure, built from the failure's [ErrorInfo]. If the console
+/// has no wording for the reason, or the record is from an earlier release, the original message is
+/// shown without its command-line advice. All parts are plain text.
 ///
-/// @param title such as `Command not found: awkk`, without a full stop
-/// @param advice whole sentences, or empty
-/// @param location such as `Failed on mouse-1/weights.csv`, or empty
-/// @param technical the message of the command line; empty if `title` is that message
+/// @param title a heading such as `Command not found: awkk`, without a full stop
+/// @param advice complete sentences, or an empty string
+/// @param location text such as `Failed on mouse-1/weights.csv`, or an empty string
+/// @param technical the message that the command line shows, or an empty string if `title` is that
+///   message
 public record FailureText(String title, String advice, String location, String technical) {
   /// The failure of a job as a whole.
   public static FailureText of(JobInfo job) {
@@ -127,7 +128,7 @@ public record FailureText(String title, String advice, String location, String t
                     + "Permanently delete some files, or ask an administrator for a larger quota."));
   }
 
-  /// @param field the label of the limit in the form of a job. The page of a query has none
+  /// @param field the limit's label in the job form. The SQL page has no such field
   private static Optional<Wording> limit(
       String title, Optional<String> value, String field, boolean query) {
     return Optional.of(
@@ -167,7 +168,7 @@ public record FailureText(String title, String advice, String location, String t
         .orElse("");
   }
 
-  /// An input without `mr://BUCKET/`.
+  /// Removes `mr://BUCKET/` from an input's name.
   private static String path(String input) {
     return input.replaceFirst("^mr://[^/]+/", "");
   }

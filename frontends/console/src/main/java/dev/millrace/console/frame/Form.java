@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 public final class Form {
   private static final int MAX_FIELDS = 2000;
 
-  /// The detail of a failure that names its field.
+  /// The key of the error detail that identifies the field at fault.
   private static final String FIELD = "field";
 
   private final Map<String, List<String>> fields = new HashMap<>();
@@ -39,10 +39,10 @@ public final class Form {
     }
   }
 
-  /// An error that is shown at a field.
+  /// Returns an error to be shown next to a field.
   ///
-  /// @param field the field's name, or the id of an element that stands for several fields
-  /// @param sentences what to do, without the final full stop
+  /// @param field the field's name, or the ID of an element that represents several fields
+  /// @param sentences what the user should do, without the final full stop
   public static MillraceException invalid(String field, String sentences) {
     return MillraceException.invalid(sentences).with(FIELD, field);
   }
@@ -69,7 +69,8 @@ public final class Form {
     }
   }
 
-  /// [Problem] has its own words for a missing file.
+  /// Returns whether a failure should be reworded here. Missing files are left to [Problem], which
+  /// has its own wording for them.
   private static boolean needsWording(MillraceException failure) {
     return Failures.USER_ERRORS.contains(failure.code())
         && failure.code() != ErrorCode.NO_SUCH_KEY
@@ -82,7 +83,7 @@ public final class Form {
     return failure.info().detail(FIELD);
   }
 
-  /// The first value. Empty when the field is missing.
+  /// Returns a field's first value, or an empty string if the field is missing.
   public String text(String name) {
     List<String> values = all(name);
     return values.isEmpty() ? "" : values.getFirst();
@@ -103,8 +104,8 @@ public final class Form {
     return List.copyOf(fields.getOrDefault(name, List.of()));
   }
 
-  /// All values that a page wrote with [Url#encode]. Names of files travel so, because browsers
-  /// change the line breaks in the values of a form.
+  /// Decodes all values of a field that the page wrote with [Url#encode]. File names are sent this
+  /// way, because browsers alter line breaks in form values.
   public List<String> decoded(String name) {
     return all(name).stream().map(Form::decode).toList();
   }
@@ -121,7 +122,7 @@ public final class Form {
     return fields.containsKey(name);
   }
 
-  /// A whole number from 0 up, unless the field is missing or empty.
+  /// Parses a field as a non-negative integer. Returns empty if the field is missing or empty.
   public Optional<Long> number(String name) {
     return optional(name)
         .map(text -> {
@@ -133,7 +134,7 @@ public final class Form {
         });
   }
 
-  /// Reads what [Url#encode] writes.
+  /// Reverses [Url#encode].
   public static String decode(String text) {
     try {
       return URLDecoder.decode(text, UTF_8);

@@ -14,8 +14,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Writes sizes, counts, names and times for people. Times are in the browser's zone, or in UTC and
-/// marked so when that is unknown.
+/// Formats sizes, counts, names and times for display. Times are shown in the browser's time zone
+/// or, if that is unknown, in UTC and labelled as such.
 public final class Formats {
   private static final DateTimeFormatter CLOCK = pattern("HH:mm");
   private static final DateTimeFormatter EXACT_CLOCK = pattern("HH:mm:ss");
@@ -40,13 +40,13 @@ public final class Formats {
     return time(millis, CLOCK);
   }
 
-  /// Formats a point in time with its year, such as `8 Jan 2026, 16:40`, which is also right on
-  /// paper.
+  /// Formats a point in time with its full date, such as `8 Jan 2026, 16:40`, so that it stays
+  /// correct when printed.
   public String fullTime(long millis) {
     return DAY_AND_YEAR.format(at(millis)) + ", " + clock(millis);
   }
 
-  /// A text in which each id of 32 digits is cut to its last 6, which distinguish it from its
+  /// Shortens each 32-digit ID in a text to its last 6 digits, which are enough to tell it from its
   /// neighbours.
   public String shortIds(String text) {
     return ID.matcher(text).replaceAll("…$1");
@@ -69,7 +69,7 @@ public final class Formats {
     return CLOCK.format(at(millis)) + suffix;
   }
 
-  /// Formats a date, such as `2 Feb`. The year is added when it is another one.
+  /// Formats a date, such as `2 Feb`. The year is included unless it is the current year.
   public String day(long millis) {
     ZonedDateTime time = at(millis);
     return (time.getYear() == today.getYear() ? DAY : DAY_AND_YEAR).format(time);

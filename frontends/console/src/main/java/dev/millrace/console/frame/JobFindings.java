@@ -10,19 +10,19 @@ import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobState;
 import java.util.Optional;
 
-/// The way from a job to its analysis.
+/// Looks up the finding that an analysis job produced.
 public final class JobFindings {
   private JobFindings() {}
 
-  /// Returns the finding of an analysis job. It is empty when the analysis is deleted or was made
-  /// again, or the person may not read it.
+  /// Returns the finding of an analysis job, or empty if the analysis was deleted or rerun, or the
+  /// user may not read it.
   public static Optional<Finding> of(Millrace millrace, JobId job) {
     return Failures.emptyOn(
         ErrorCode.NO_SUCH_RECORD,
         () -> millrace.call(AttentionOperations.GET_FINDING, new AttentionOperations.OfJob(job)));
   }
 
-  /// Returns the finding of any job. It asks the store only about an analysis whose job has
+  /// Returns the finding of any kind of job. The store is queried only for analysis jobs that have
   /// succeeded.
   public static Optional<Finding> of(Millrace millrace, JobInfo job) {
     return job.state() == JobState.SUCCEEDED && job.spec().program().isAnalysis()

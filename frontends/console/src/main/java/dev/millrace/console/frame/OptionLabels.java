@@ -8,10 +8,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Replaces the options in a message with the labels of the fields that do the same. Text in quotes
-/// is the user's own, and stays. Pure.
+/// Replaces command-line options in a message with the labels of the equivalent form fields. Quoted
+/// text is the user's own, and is left unchanged. Pure.
 public final class OptionLabels {
-  /// Each value is the beginning of a label in the form of a job.
+  /// Maps each option to the beginning of its label in the job form.
   static final Map<String, String> LABELS =
       Map.ofEntries(
           entry("as-file", "Pass files by path"),
@@ -38,7 +38,7 @@ public final class OptionLabels {
           "(\\badd )?(?<![^ (])--(%s)(?: N| (\\d+(?:,\\d+)*))?(?![^ ,:;)])"
               .formatted(String.join("|", LABELS.keySet())));
 
-  /// These are about options that no form has, or whose field has the option's own name.
+  /// Rewrites for options that no form offers, or whose field has the same name as the option.
   private static final List<Phrase> PHRASES =
       List.of(
           new Phrase(

@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A failure in one or two sentences for the person at the browser, who may have no terminal.
+/// A failure, described in one or two sentences for a console user, who may not have access to a
+/// terminal.
 ///
-/// @param heading of an error page
-/// @param details for an administrator, folded away. Empty when `text` says all
-/// @param buttons lead to the pages on which the person can solve it
+/// @param heading the heading of the error page
+/// @param details collapsed technical details for an administrator, or an empty string if `text`
+///   says everything
+/// @param buttons links to the pages on which the user can solve the problem
 public record Problem(
     int status, String heading, String text, String details, List<Breadcrumb> buttons) {
   public Problem(int status, String heading, String text, String details) {
@@ -50,9 +52,10 @@ public record Problem(
     };
   }
 
-  /// Adds the buttons for a caller. An administrator also gets the commands that the text lacks.
+  /// Describes a failure with buttons that suit the caller. An administrator also sees the original
+  /// message, including its command-line advice.
   ///
-  /// @param folder that the request was about
+  /// @param folder the folder that the request concerned
   static Problem of(MillraceException failure, Caller caller, Optional<KeyScope> folder) {
     Problem plain = of(failure);
     String message = String.valueOf(failure.getMessage());

@@ -6,10 +6,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Makes sentences for a page from messages that were written for the command line. [FailureText]
-/// uses it only for failures that it can't word from their details.
+/// Turns messages that were written for the command line into sentences for a page. [FailureText]
+/// uses it only for failures that it can't describe from their details.
 public final class Prose {
-  /// An option, or a command in quotes.
+  /// Matches a command-line option or a quoted command.
   private static final Pattern SYNTAX = Pattern.compile("(?<![^ '(])--[a-z]|'millrace [a-z]");
 
   private static final Pattern COMMAND =
@@ -18,14 +18,14 @@ public final class Prose {
   /// An apostrophe within a word neither begins nor ends a quotation.
   private static final Pattern QUOTATION = Pattern.compile("(?<!\\w)(['\"]).*?\\1(?!\\w)");
 
-  /// A text up to the last place at which a clause can end.
+  /// Matches a text up to its last clause boundary.
   private static final Pattern CLAUSES =
       Pattern.compile("(?s)(.+)(?:[:;.] | \\(|, (?:or|and|then|see) ).*");
 
   private Prose() {}
 
-  /// Returns a failure without the advice that needs a terminal. Other advice before that stays. So
-  /// does an option that is the subject of the failure, a part of a file's name, or quoted.
+  /// Removes advice that needs a terminal from a failure message, and keeps any advice before it.
+  /// An option is kept if it is the subject of the failure, part of a file name, or quoted.
   public static String withoutTerminal(String message) {
     int remedy = message.lastIndexOf(": ");
     Matcher command = COMMAND.matcher(message);
@@ -86,8 +86,8 @@ public final class Prose {
         .anyMatch(it -> it.start() < index && index < it.end());
   }
 
-  /// A message of the form `what: why: what to do`, up to the part that names an option or a
-  /// command.
+  /// Truncates a message of the form `what: why: what to do` before the first part that mentions an
+  /// option or a command.
   public static String withoutCommands(String message) {
     Matcher syntax = SYNTAX.matcher(message);
     if (!syntax.find()) {
@@ -98,8 +98,8 @@ public final class Prose {
     return part > 0 ? before.substring(0, part) : before.replaceFirst("[ ,'(]+$", "");
   }
 
-  /// Returns a message without its commands, as a sentence with a capital and a full stop. The name
-  /// of a file keeps its case.
+  /// Removes the commands from a message, and returns it as a capitalized sentence with a full
+  /// stop. A leading file name keeps its case.
   public static String sentence(String message) {
     String text = withoutCommands(message);
     return (text.matches("(?s)[a-z]+ .*")

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Collects the routes of all pages. An action that throws a `MillraceException` is answered with
-/// an error page, or with a message that the browser puts into the form that was sent.
+/// Collects the routes of all pages. If a handler throws a `MillraceException`, the response is an
+/// error page, or a message that the browser inserts into the submitted form.
 public final class Routes {
   private final Access access;
   private final Clock clock;
@@ -31,23 +31,23 @@ public final class Routes {
     this.permission = permission;
   }
 
-  /// Returns a view of these routes for adding pages that are refused to users at once. What the
-  /// pages call is checked in any case.
+  /// Returns a view of these routes for adding pages that reject non-administrators up front. The
+  /// operations that a page calls check permissions regardless.
   public Routes forAdministrators() {
     return new Routes(access, clock, routes, Permission.ADMINISTRATOR);
   }
 
-  /// A page for a person who is signed in.
+  /// Adds a GET route that requires a session.
   public void get(String template, Consumer<ConsoleRequest> action) {
     add("GET", template, true, action);
   }
 
-  /// A change by a person who is signed in.
+  /// Adds a POST route that requires a session.
   public void post(String template, Consumer<ConsoleRequest> action) {
     add("POST", template, true, action);
   }
 
-  /// A route for anyone. Its caller is anonymous, with or without a session.
+  /// Adds a route that needs no session. Its caller is anonymous even if the browser has a session.
   public void open(String method, String template, Consumer<ConsoleRequest> action) {
     add(method, template, false, action);
   }

@@ -4,11 +4,11 @@ import dev.millrace.client.access.Caller;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// An entry of the navigation. It is the current one on all pages whose paths begin with its path.
+/// An entry in the navigation menu. It is highlighted on all pages at or below its path.
 ///
-/// @param icon a name in `icons.svg`
+/// @param icon the name of an icon in `icons.svg`
 public record Section(String label, String icon, String path, boolean forAdministrators) {
-  /// The entries that a phone shows without a further tap.
+  /// Returns the main entries, which are visible on a phone without opening a menu.
   public static List<Section> daily() {
     return List.of(
         new Section("Overview", "overview", "/", false),

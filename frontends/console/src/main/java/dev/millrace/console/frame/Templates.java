@@ -24,7 +24,7 @@ final class Templates {
     return BasePath.addTo(html.toString(), request.exchange().external("/")).getBytes(UTF_8);
   }
 
-  /// Marks direction overrides in all text that a person reads, so that a name can't be disguised
+  /// Marks Unicode direction overrides in all displayed text, so that a name can't be disguised
   /// inside an error message or a table. Text that is submitted or copied stays unchanged.
   private static final class PageOutput extends OwaspHtmlTemplateOutput {
     private static final Set<String> VERBATIM_TAGS = Set.of("textarea", "option", "pre", "code");

@@ -5,13 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.Check;
 import java.net.URLEncoder;
 
-/// Builds the addresses of pages.
+/// Builds the URLs of console pages.
 public final class Url {
   private Url() {}
 
-  /// A path with a query. Parameters with an empty value are left out.
+  /// Appends query parameters to a path. Parameters with an empty value are omitted.
   ///
-  /// @param parameters names and values in turn
+  /// @param parameters alternating names and values
   public static String of(String path, Object... parameters) {
     Check.that(parameters.length % 2 == 0, "a parameter of %s has no value", path);
     StringBuilder url = new StringBuilder(path);
@@ -32,7 +32,8 @@ public final class Url {
     return URLEncoder.encode(text, UTF_8).replace("+", "%20");
   }
 
-  /// `url` if it leads to a page of this console, otherwise the first page.
+  /// Returns `url` if it is a path within this console, or else `/`, so that a redirect can't lead
+  /// to another site.
   public static String local(String url) {
     return url.matches("/(?![/\\\\])[!-~]*") ? url : "/";
   }

@@ -32,12 +32,13 @@ import javax.imageio.ImageReadParam;
 import javax.imageio.ImageReader;
 import javax.imageio.stream.ImageInputStream;
 
-/// The program that decodes users' images. It ends with its standard input, or with its parent.
+/// The main class of the sandboxed process that decodes users' images. It exits when its standard
+/// input closes or its parent exits.
 ///
-/// A request has the longest side (32 bits), the page from 0 (32), the number of later pages to
-/// count (32) and the file size (64). The decoder then sends [#READ] with an offset (64) and a
-/// length (32) whenever it needs bytes of the file. It finishes with [#PICTURE] and a [Picture], or
-/// with the one byte of a refusal.
+/// A request consists of the maximum side length (32 bits), the zero-based page (32), the number of
+/// later pages to count (32) and the file size (64). Whenever the decoder needs bytes from the
+/// file, it sends [#READ] with an offset (64) and a length (32). It finishes with [#PICTURE]
+/// followed by a [Picture], or with a single error byte.
 final class DecoderMain {
   static final byte UNREADABLE = 0;
   static final byte TOO_LARGE = 1;
@@ -45,7 +46,8 @@ final class DecoderMain {
   static final byte READ = 3;
   static final byte PICTURE = 4;
 
-  /// ImageJ saves a stack of more than 4 GiB with one directory, and this in its description.
+  /// ImageJ saves a stack of more than 4 GiB with only one directory, and a description that
+  /// matches this pattern.
   private static final Pattern IMAGEJ_STACK = Pattern.compile("(?m)^images=(?!1$)\\d+$");
 
   /// This also bounds the memory of the JPEG decoder, which is outside the heap.
@@ -60,7 +62,7 @@ final class DecoderMain {
     // house: this is a program of its own, and a decoder may never return
     Runnable halt = () -> Runtime.getRuntime().halt(1);
     var _ = ProcessHandle.current().parent().orElseThrow().onExit().thenRun(halt);
-    ImageIO.setUseCache(false); // Its cache is a file in clear text.
+    ImageIO.setUseCache(false); // ImageIO's cache is an unencrypted file.
     var in = new DataInputStream(System.in);
     var out =
         new DataOutputStream(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)));
@@ -161,8 +163,8 @@ final class DecoderMain {
     return new Samples.Encoding(format, bits, whiteIsZero, false);
   }
 
-  /// The first TIFF reader clips 64-bit floating-point values at 1. The second, of the JDK, does
-  /// not.
+  /// Returns the reader for a file. The preferred TIFF reader clips 64-bit floating-point values at
+  /// 1, so such files use the JDK's reader, which comes second.
   private static ImageReader readerOf(PipedFile file, boolean doubles) {
     Iterator<ImageReader> readers = ImageIO.getImageReaders(file.open());
     ImageReader reader = readers.next();
@@ -187,7 +189,8 @@ final class DecoderMain {
         .isPresent();
   }
 
-  /// Asked to skip pixels of another depth, such as 12 bits, the TIFF reader crops the image.
+  /// Returns whether subsampling works for this bit depth. At other depths, such as 12 bits, the
+  /// TIFF reader crops the image instead.
   private static boolean canSkipPixels(ColorModel model) {
     int bits = model.getComponentSize(0);
     return bits == Byte.SIZE
@@ -233,7 +236,7 @@ final class DecoderMain {
     }
   }
 
-  /// The first value of a tag, or 1, which is the default of each tag that is used here.
+  /// Returns a tag's first value, or 1, which is the default for every tag used here.
   private static int number(Optional<Directory> tags, int tag) {
     return switch (tags.map(it -> it.getEntryById(tag)).map(Entry::getValue).orElse(1)) {
       case Number one -> one.intValue();

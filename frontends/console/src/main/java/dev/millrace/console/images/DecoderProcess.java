@@ -20,10 +20,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Converts one image at a time in a [DecoderMain]. A decoder can't be interrupted, and allocates
-/// what a file claims, so only a process bounds its time and memory. It parses strangers' uploads,
-/// so it runs in the sandbox. The process starts when it is needed, and ends when it is idle.
-/// Thread-safe.
+/// Runs a [DecoderMain] process that converts one image at a time. Image decoders can't be
+/// interrupted and allocate as much memory as a file claims to need, so only a separate process can
+/// limit them. The process parses untrusted uploads, so it runs in the sandbox. It is started on
+/// demand and stopped when idle. Thread-safe.
 final class DecoderProcess {
   private static final Duration IDLE = Duration.ofSeconds(30);
 
@@ -34,11 +34,11 @@ final class DecoderProcess {
   @GuardedBy("lock")
   private @Nullable Watched idle;
 
-  /// What to convert.
+  /// A request to convert one page of an image.
   ///
   /// @param sidePixels the maximum width and height of the result
-  /// @param page counted from 0
-  /// @param laterPages how many of the pages after it to count
+  /// @param page the zero-based page number
+  /// @param laterPages how many of the following pages to count
   record Request(int sidePixels, int page, int laterPages, long fileBytes) {}
 
   private record Reply(byte kind, Optional<Picture> picture) {}
@@ -64,7 +64,8 @@ final class DecoderProcess {
     }
   }
 
-  /// @param timeLimit for one image, and for the wait before it
+  /// @param timeLimit the time allowed for converting one image, and separately for waiting for the
+  ///   decoder
   DecoderProcess(Sandbox sandbox, Supplier<Duration> timeLimit) {
     this.sandbox = sandbox;
     this.timeLimit = timeLimit;

@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/// Sends reduced copies of images as JPEG. Thread-safe.
+/// Serves thumbnails and previews of images as JPEG. Thread-safe.
 public final class ImagePages {
   private static final int THUMBNAIL_PIXELS = 256;
   private static final int PREVIEW_PIXELS = 2048;
@@ -71,7 +71,8 @@ public final class ImagePages {
     return pages;
   }
 
-  /// The address of what a grid shows for a file. The browser reduces a WebP itself.
+  /// Returns the URL of the image to show for a file in a grid. WebP files are sent at full size,
+  /// and scaled by the browser.
   public static Optional<String> thumbnailUrl(ObjectRef file, long sizeBytes) {
     if (Preview.converts(file.key())) {
       return Optional.of(Folder.urlOf(file, "/thumbnail"));
@@ -107,7 +108,8 @@ public final class ImagePages {
     byte[] jpeg =
         cached.orElseGet(() -> convert(files, file, sidePixels, page, 0).jpeg().toArray());
     if (cached.isPresent()) {
-      // The audit log must name everyone who has seen the picture.
+      // Read a byte even on a cache hit, because the audit log must record everyone who has seen
+      // the image.
       files.get(file.ref(), new ByteRange.Between(0, 0), OutputStream.nullOutputStream());
     } else {
       cache.put(secret(file, page), jpeg);
@@ -139,7 +141,8 @@ public final class ImagePages {
   }
 
   private Picture convert(Files files, ObjectInfo file, int sidePixels, int page, int laterPages) {
-    // Unlike a whole read, a range does not count as a download that extends the life of a file.
+    // Unlike a full read, a range read doesn't count as a download that extends the file's
+    // retention.
     return decoder.convert(
         new DecoderProcess.Request(sidePixels, page - 1, laterPages, file.sizeBytes()),
         (range, sink) -> files.get(file.ref(), range, sink));

@@ -5,14 +5,16 @@ import java.awt.Graphics2D;
 import java.awt.RenderingHints;
 import java.awt.image.BufferedImage;
 
-/// The steps from a decoded image to one for a screen.
+/// Scales and rotates decoded images for display.
 final class Pixels {
-  /// A decoder reduces by skipping pixels, which makes moiré. It leaves this many to be averaged.
+  /// Decoders downscale by skipping pixels, which causes moiré. They must leave at least this many
+  /// pixels on the longest side, so that the rest of the reduction can use averaging.
   static final int MIN_DECODED_SIDE = 768;
 
   private Pixels() {}
 
-  /// Fits an image into a square, on white. Each pass at most halves it, so every pixel counts.
+  /// Scales an image to fit a square, on a white background. Each pass at most halves the size, so
+  /// that every pixel contributes to the result.
   static BufferedImage reduced(BufferedImage image, int sidePixels) {
     double wanted = (double) sidePixels / Math.max(image.getWidth(), image.getHeight());
     double scale = Math.clamp(wanted, 0.5, 1);
@@ -27,7 +29,7 @@ final class Pixels {
     return wanted < scale ? reduced(result, sidePixels) : result;
   }
 
-  /// Turns and mirrors an image as an Exif orientation from 1 to 8 says.
+  /// Rotates and mirrors an image according to its Exif orientation, from 1 to 8.
   static BufferedImage upright(BufferedImage image, int orientation) {
     if (orientation < 2 || orientation > 8) {
       return image;

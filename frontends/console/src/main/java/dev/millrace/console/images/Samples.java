@@ -50,7 +50,8 @@ final class Samples {
         && model.getColorSpace().getType() != ColorSpace.TYPE_CMYK;
   }
 
-  /// Clips nothing where that would leave one value, as in a mask with a few spots.
+  /// Chooses the values to show as black and white. Outliers aren't clipped if that would leave
+  /// only one value, as in a mask with a few spots.
   Contrast contrast() {
     int step = Math.ceilDiv(raster.getWidth() * raster.getHeight(), MEASURED_PIXELS) | 1;
     double[] values = values(step).sorted().toArray();

@@ -14,11 +14,11 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// The thumbnails or previews that were last used, in memory. Thread-safe.
+/// An in-memory LRU cache of thumbnails or previews. Thread-safe.
 ///
-/// Each is encrypted with a key that is derived from a secret, which the cache does not keep. The
-/// secret comes from the catalog's row of the version. So erasing that row makes the thumbnail
-/// unreadable at every gateway, without a message to any of them.
+/// Each entry is encrypted with a key derived from a secret that the cache doesn't keep. The secret
+/// comes from the version's row in the catalog, so erasing that row makes the entry unreadable on
+/// every gateway without notifying any of them.
 final class ThumbnailCache {
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BITS = 128;

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 public final class ArgumentFields {
   /// One option with its value, or one positional argument.
   ///
-  /// @param option absent if the instruction doesn't declare it
-  /// @param words how to pass it
+  /// @param option the declared option, or empty if the instruction doesn't declare it
+  /// @param words the command-line words that pass it
   private record Argument(
       Optional<Option> option, String value, List<String> words, boolean positional) {}
 
@@ -112,7 +112,8 @@ public final class ArgumentFields {
     }
   }
 
-  /// The arguments after the user's changes. Without changes they are the original ones.
+  /// Returns the arguments with the user's changes applied. If nothing was changed, the original
+  /// arguments are returned exactly.
   List<String> read(Form form, FieldValues fields) {
     List<Argument> next = new ArrayList<>(arguments);
     for (Option option : instruction.options()) {

@@ -44,7 +44,7 @@ final class CommandFields {
         .putLines("companions", settings.companions().texts().stream());
   }
 
-  /// The value of an environment in its list box.
+  /// Returns the value that represents an environment in the list box.
   static String value(ObjectRef environment) {
     return Url.encode(environment.bucket() + "/" + environment.key());
   }
@@ -164,7 +164,8 @@ final class CommandFields {
     };
   }
 
-  /// The entry under “Split input”. The record options of `millrace run` have the same names.
+  /// Returns the entry under “Split input” for a cut. The record options of `millrace run` have the
+  /// same names.
   static String split(Cut cut) {
     if (cut.unit() != Unit.RECORDS) {
       return cut.unit().name().toLowerCase(Locale.ROOT);

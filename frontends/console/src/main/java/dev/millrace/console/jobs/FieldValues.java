@@ -11,10 +11,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The values that a form is opened with, and the means to tell which of them the user changed.
+/// Holds a form's initial values, and detects which of them the user changed.
 ///
-/// A browser can't return every value unharmed: it drops the line breaks in a single-line field,
-/// for example. So a field that comes back as it was shown is never parsed, and the caller keeps
+/// Browsers don't return every value unchanged: for example, they drop line breaks in a single-line
+/// field. A field that comes back as it was shown is therefore never parsed, and the caller keeps
 /// the original value instead. See decision 261. Not thread-safe.
 public final class FieldValues {
   private final Map<String, String> shown = new HashMap<>();
@@ -94,8 +94,8 @@ public final class FieldValues {
             : entry);
   }
 
-  /// What is left of a text after a trip through HTML, apart from the browser's choice of line
-  /// endings. A shell would take a carriage return for part of a word.
+  /// Returns a text as it would come back from an HTML form, with line endings normalized to LF. A
+  /// shell would treat a carriage return as part of a word.
   private static String asReturned(String text) {
     return new String(text.getBytes(UTF_8), UTF_8)
         .replaceAll("\r\n?", "\n")

@@ -13,7 +13,7 @@ import dev.millrace.model.Overwrite;
 import java.util.List;
 import java.util.Optional;
 
-/// What a person does with a job: cancels it, and runs it again.
+/// The actions that cancel, retry and rerun a job.
 public final class JobActions {
   private JobActions() {}
 
@@ -32,7 +32,8 @@ public final class JobActions {
     }
   }
 
-  /// The result's folder may have been shared or locked since the job first ran.
+  /// Asks for confirmation if necessary, because the result's folder may have been shared or locked
+  /// since the job first ran. Returns true if it has responded with a dialog.
   private static boolean asks(ConsoleRequest request, Explanation from, String button) {
     JobSpec spec = from.job().spec();
     if (spec.outputBucket().system()) {
@@ -66,8 +67,8 @@ public final class JobActions {
     request.done(tooLate ? "The job had already ended." : "Cancelled the job.", job.url());
   }
 
-  /// Unlike [Jobs#again], this keeps the name of the result. It replaces the earlier result, but no
-  /// file that was saved under that name since.
+  /// Reruns a job. Unlike [Jobs#again], this keeps the result's name. It replaces the earlier
+  /// result, but not a file that was saved under that name since.
   private static void again(ConsoleRequest request) {
     Jobs jobs = request.jobs();
     Explanation from = jobs.explain(JobPages.id(request), Integer.MAX_VALUE);

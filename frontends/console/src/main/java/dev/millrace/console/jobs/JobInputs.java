@@ -19,13 +19,14 @@ import java.util.stream.Stream;
 /// The inputs of a job that is started from the form.
 ///
 /// @param selection the files and folders as the user chose them
-/// @param labels for each of `files`, how the result names it
+/// @param labels the name under which each of `files` appears in the result
 record JobInputs(
     List<Location> selection,
     List<ObjectRef> files,
     List<String> labels,
     List<PrefixInput> folders) {
-  /// The most files in a selection of several folders, which are listed before the job starts.
+  /// The maximum number of files in a selection of several folders, which must be listed before the
+  /// job starts.
   private static final int MAX_LISTED_FILES = 100_000;
 
   /// The files and folders that were selected in the picker.
@@ -109,7 +110,7 @@ record JobInputs(
         && isArchive(before) == isArchive(program)) {
       return new JobInputs(selection, files, labels, List.of());
     }
-    // The copy of a local file is known only by its label.
+    // An uploaded copy of a local file has no meaningful path, so use its label.
     List<String> paths =
         IntStream.range(0, files.size())
             .mapToObj(i ->
@@ -143,8 +144,8 @@ record JobInputs(
     return program instanceof Program.Instruction named && named.name().equals("archive");
   }
 
-  /// Reports the first input that doesn't exist at this field. Call it to explain a refusal, since
-  /// it looks up every file.
+  /// Throws an error at the given field for the first input that doesn't exist. This looks up every
+  /// file, so call it only to explain a rejected job.
   void requireFiles(ConsoleRequest request, String field) {
     Set<ErrorCode> missing = Set.of(ErrorCode.NO_SUCH_KEY, ErrorCode.NO_SUCH_VERSION);
     for (int i = 0; i < files.size(); i++) {

@@ -32,7 +32,8 @@ import java.util.stream.Stream;
 
 /// The logs on a job's page, and the page that lists its attempts.
 public final class JobLogs {
-  /// The most logs of running tasks on a page, and separately the most stored logs.
+  /// The maximum number of running tasks' logs on a page, and separately the maximum number of
+  /// stored logs.
   private static final int PAGE_LOGS = 10;
 
   private static final int PAGE_ATTEMPTS = 100;
@@ -77,7 +78,7 @@ public final class JobLogs {
     routes.get("/jobs/{id}/attempts", request -> attempts(request, live));
   }
 
-  /// How an attempt has ended, for people.
+  /// Returns the label for an attempt's outcome.
   public static String outcome(TaskAttempt attempt) {
     return switch (attempt.outcome()) {
       case RUNNING -> "Running";

@@ -85,7 +85,7 @@ public final class JobOutput {
     }
   }
 
-  /// Whether a program's result is a folder of files.
+  /// Returns whether a program's result is a folder of files.
   static boolean makesFiles(ConsoleRequest request, Program program) {
     return program.settings().each()
         || switch (program) {
@@ -105,8 +105,9 @@ public final class JobOutput {
     return new FieldValues().put("name", Folder.nameOf(job.outputKey())).value("name");
   }
 
-  /// The folder that was picked with the field `name`, or the whole path in the field `output`.
-  /// Absent for a result that stays with its job. It ends with a slash if the result is a folder.
+  /// Reads the output location from the form: either the picked folder plus the `name` field, or
+  /// the full path in the `output` field. The path ends with a slash if the result is a folder.
+  /// Returns empty if the result isn't to be saved to Files.
   ///
   /// @param earlier the job that the form was filled in from
   static Optional<Location> of(

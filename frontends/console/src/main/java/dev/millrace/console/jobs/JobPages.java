@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// The list of jobs, and the page of one. Each has a part that `live.js` fetches again.
+/// The job list and the page of a single job. Each has a section that `live.js` refreshes.
 public final class JobPages {
   private static final int SHOWN_INPUTS = 10;
 
@@ -79,7 +79,8 @@ public final class JobPages {
     return JobId.parse(request.path("id"));
   }
 
-  /// The progress is never a shared one, because no further event follows the end of a job.
+  /// Reads a job's state. Its progress is always read afresh rather than from the shared snapshot,
+  /// because no further event would correct a stale value after the job ends.
   private static State state(ConsoleRequest request, LiveData live) {
     Jobs jobs = request.jobs();
     JobId id = id(request);

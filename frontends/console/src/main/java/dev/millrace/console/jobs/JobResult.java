@@ -15,10 +15,10 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectRef;
 import java.util.Optional;
 
-/// The result of a job, when it is one file.
+/// The result of a job that produced a single file.
 ///
-/// @param name under which it is downloaded
-/// @param current false when its file was replaced, moved or deleted since
+/// @param name the file name to use for downloads
+/// @param current false if the file has since been replaced, moved or deleted
 public record JobResult(ObjectInfo file, String name, boolean current, Why kept, Preview preview) {
   private static final int PREVIEW_BYTES = 4096;
   private static final int PREVIEW_LINES = 12;

@@ -105,7 +105,8 @@ public record JobSettings(Program program, JobOptions options) {
         .withoutRows();
   }
 
-  /// These settings for stored files instead of a table of parameters.
+  /// Returns these settings for a job whose inputs are stored files instead of a table of
+  /// parameters.
   JobSettings withoutRows() {
     return new JobSettings(program.with(program.settings().withRows(false)), options);
   }

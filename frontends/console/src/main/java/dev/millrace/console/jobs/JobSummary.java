@@ -19,10 +19,10 @@ import dev.millrace.sql.Query;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// The state of a job in words.
+/// Describes a job's state for display.
 ///
-/// @param analysis the state of its analysis, if that is known. A job that can't read its recording
-///   still succeeds
+/// @param analysis the state of the job's analysis, if known. It can differ from the job's state,
+///   because a job that can't read its recording still succeeds
 public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State> analysis) {
   private static final int EXCERPT_CHARACTERS = 60;
 
@@ -35,7 +35,8 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
     return job().state() == JobState.FAILED || analysisFailed() || exitStatus() != 0;
   }
 
-  /// The exit status of a workflow step, whose job succeeds whatever that is. 0 for other jobs.
+  /// Returns the exit status of a workflow step, or 0 for other jobs. A step's job succeeds
+  /// regardless of that status.
   public int exitStatus() {
     return job().stepResult().map(StepResult::exitStatus).orElse(0);
   }
@@ -45,7 +46,7 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
     return job().step().map(Step::run).filter(it -> !it.isEmpty());
   }
 
-  /// Whether the job is an analysis of which only the end of its job is known.
+  /// Returns whether this is an analysis job whose analysis state is unknown.
   private boolean unknown() {
     return analysis.isEmpty() && job().spec().program().isAnalysis();
   }
@@ -62,7 +63,7 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
     return job().state().ended();
   }
 
-  /// The name of its program.
+  /// Returns the display name of the job's program.
   public String title() {
     return switch (job().spec().program()) {
       case Program.Executable it ->
@@ -77,12 +78,12 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
     };
   }
 
-  /// Its program and its input, such as `awk on weights.csv`.
+  /// Returns a title with the job's program and input, such as `awk on weights.csv`.
   public String title(String inputs) {
     return inputs.isBlank() || job().step().isPresent() ? title() : title() + " on " + inputs;
   }
 
-  /// The shell command or the query that it runs, exactly as it was written.
+  /// Returns the job's shell command or query, exactly as it was written.
   public Optional<String> source() {
     Program program = job().spec().program();
     return program instanceof Program.Executable it
@@ -90,7 +91,8 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
         : Query.of(program).map(Query::sql);
   }
 
-  /// The start of its command or arguments on one line, which tells similar jobs apart in a list.
+  /// Returns the beginning of the job's command or arguments on one line, to tell similar jobs
+  /// apart in a list.
   public String excerpt() {
     String arguments =
         job().spec().program() instanceof Program.Instruction it && !it.isAnalysis()
@@ -100,8 +102,8 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
         source().orElse(arguments).strip().replaceAll("\\s+", " "), EXCERPT_CHARACTERS);
   }
 
-  /// Whether the job form can describe it. Analyses have a form of their own, and so do queries
-  /// that name their files themselves. A workflow step is started only by its engine.
+  /// Returns whether the job form can represent this job. Analyses have their own form, as do
+  /// queries that name their own files. Workflow steps are started only by their engine.
   public boolean fitsForm() {
     Program program = job().spec().program();
     return !program.isAnalysis()
@@ -120,14 +122,15 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
     return job().spec().owner().map(JobOwner::name).orElse("command line");
   }
 
-  /// Where its result goes, if a person has said so.
+  /// Returns where the result is stored, if the user chose a location.
   public Optional<Location> output() {
     String key = job().spec().outputKey() + (job().files().isPresent() ? "/" : "");
     return Optional.of(new Location(job().spec().outputBucket(), key))
         .filter(it -> !it.bucket().equals(BucketName.RESULTS));
   }
 
-  /// Returns the progress of the stage that runs. It is 100 only when the job has succeeded.
+  /// Returns the percentage progress of the current stage. It reaches 100 only when the job has
+  /// succeeded.
   public long percent() {
     long total = Math.max(1, progress.inputBytesTotal());
     return job().state() == JobState.SUCCEEDED
@@ -140,25 +143,25 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
     return job().canRetryFailed();
   }
 
-  /// Rewords one of its failures or notes for a person who has no terminal.
+  /// Rewords one of the job's failures or notes for a user who has no terminal.
   public String plain(String message) {
     boolean query = job().spec().program().isQuery();
     return Prose.withoutTerminal(
         query ? OptionLabels.ofQuery(message) : OptionLabels.ofJob(message));
   }
 
-  /// Why nothing of it is being computed.
+  /// Returns why none of the job's tasks is running, if the job is waiting.
   public Optional<String> waiting() {
     return ended() ? Optional.empty() : progress.spread().flatMap(JobSpread::waiting);
   }
 
-  /// Returns the estimate of the time left. It is empty after the end, and also when all is read,
-  /// because nothing says how long the programs go on then.
+  /// Returns the estimated time left. There is no estimate after the job has ended, or once all
+  /// input has been read, because nothing indicates how much longer the programs will run.
   public Optional<Remaining> remaining() {
     return progress.remaining().filter(left -> !ended() && left.millis() > 0);
   }
 
-  /// One word for its state.
+  /// Returns the one-word label for the job's state.
   public String state() {
     return switch (job().state()) {
       case ACCEPTED -> "Starting";
@@ -169,7 +172,7 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
     };
   }
 
-  /// The modifier of a badge or a status line.
+  /// Returns the CSS modifier for the job's badge or status line.
   public String tone() {
     return switch (job().state()) {
       case ACCEPTED, RUNNING -> waiting().isPresent() ? "warn" : "live";
@@ -195,8 +198,8 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
         .orElse("Time left unknown");
   }
 
-  /// Formats the range of the estimate, such as `6 minutes to 9 minutes`, unless both ends of the
-  /// estimate read the same.
+  /// Formats the range of the estimate, such as `6 minutes to 9 minutes`. Returns empty if both
+  /// ends would look the same.
   public Optional<String> range() {
     return remaining()
         .filter(it -> !duration(it.leastMillis()).equals(duration(it.mostMillis())))

@@ -9,8 +9,8 @@ import dev.millrace.model.ObjectRef;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A file or a folder, as a person writes it: `bucket/key` or `bucket/folder/`, with or without
-/// `mr://` before it.
+/// A file or folder path as a user types it: `bucket/key` or `bucket/folder/`, optionally preceded
+/// by `mr://`.
 public record Location(BucketName bucket, String path) {
   static final String SCHEME = "mr://";
 

@@ -9,15 +9,16 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// The geometry of "Tasks by machine": a row for each machine, a lane for each piece that ran
-/// beside others, and time to the right. When a job has more attempts than one page of its history,
-/// the rows have only their sums, so the chart stays small.
+/// Lays out the "Tasks by machine" chart. Each machine has a row, concurrent attempts get separate
+/// lanes, and time runs to the right. If a job has more than one page of attempts, the rows show
+/// only totals, so that the chart stays small.
 public final class PieceChart {
   private static final int LANE_PIXELS = 16;
   private static final int ROW_PIXELS = 192;
   private static final int MARGIN_PIXELS = 10;
 
-  /// The past gets at least this part of the width, however long the job still runs.
+  /// The minimum fraction of the width given to elapsed time, however long the job still has to
+  /// run.
   private static final double MIN_PAST = 0.2;
 
   /// One attempt. `x` and `width` are percentages.
@@ -43,7 +44,7 @@ public final class PieceChart {
   public PieceChart(JobSummary summary, JobHistory history, long nowMillis) {
     this.history = history;
     this.beginMillis = summary.job().createdMillis();
-    // The attempts have the times of the balancer, whose clock may be ahead.
+    // Attempts are timed by the balancer, whose clock may be ahead of this gateway's.
     this.presentMillis =
         history.attempts().stream()
             .mapToLong(it -> it.startedMillis() + it.elapsedMillis())
@@ -62,7 +63,7 @@ public final class PieceChart {
     return history.nodes().stream().mapToInt(NodeWork::finished).sum();
   }
 
-  /// Returns a row for each machine, in the order in which they began.
+  /// Returns a row for each machine, in the order in which the machines started work.
   public List<Row> rows() {
     List<NodeId> order = history.attempts().stream().map(TaskAttempt::node).distinct().toList();
     return history.nodes().stream()
@@ -73,7 +74,7 @@ public final class PieceChart {
         .toList();
   }
 
-  /// The position of a time after the present, as a percentage.
+  /// Returns the horizontal position, as a percentage, of the time `millis` from now.
   public String ahead(long millis) {
     return percent(presentMillis - beginMillis + millis);
   }
@@ -89,7 +90,7 @@ public final class PieceChart {
     return presentMillis - beginMillis + left.millis() <= spanMillis;
   }
 
-  /// Whether a label fits to the right of the present.
+  /// Returns whether a label fits to the right of the current time.
   public boolean roomAhead() {
     return presentMillis - beginMillis < spanMillis * (1 - MIN_PAST);
   }
@@ -117,7 +118,7 @@ public final class PieceChart {
         work, bars, 2 * MARGIN_PIXELS + Math.max(2 * LANE_PIXELS, laneEnds.size() * pixels));
   }
 
-  /// The first lane that is free when the attempt begins.
+  /// Assigns an attempt to the first lane that is free when the attempt starts.
   private static int takeLane(List<Long> laneEnds, TaskAttempt attempt) {
     long endMillis =
         attempt.outcome() == TaskAttempt.Outcome.RUNNING

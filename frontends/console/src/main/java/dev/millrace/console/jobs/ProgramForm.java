@@ -61,7 +61,8 @@ public final class ProgramForm {
         .forEach(it -> fields.put(it.field(), it.text(options.limits())));
   }
 
-  /// The form of a job or rule must open even if its plug-in was removed.
+  /// Looks up an instruction. A stored job or rule gets a placeholder if its plug-in was removed,
+  /// so that its form still opens.
   private static InstructionInfo instruction(ConsoleRequest request, String name, boolean stored) {
     return stored
         ? Failures.emptyOn(ErrorCode.NO_SUCH_PROGRAM, () -> request.jobs().instruction(name))

@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What a person does with the result of a job: downloads it, saves it to Files, and deletes it.
+/// The actions that download a job's result, save it to Files, and delete it.
 public final class ResultActions {
   /// The dialog that saves a result.
   public record Saving(String action, String name, Picker picker) {}
@@ -39,7 +39,8 @@ public final class ResultActions {
     routes.post("/jobs/{id}/delete", ResultActions::delete);
   }
 
-  /// Reads the result as a file, because only that counts as a request and prolongs its life.
+  /// Downloads the result by reading it as a file, because only that counts as a download that
+  /// extends its retention.
   private static void download(ConsoleRequest request) {
     Explanation from = explain(request);
     new VersionResponse(request.exchange())

@@ -19,7 +19,8 @@ public final class ResultPreview {
   /// Where results will be stored.
   ///
   /// @param target a file, or a folder for results whose names aren't known yet
-  /// @param sources what they are computed from. People who can read all of it gain nothing
+  /// @param sources the data from which the results are computed. The results expose nothing to
+  ///   users who can already read all of it
   public record Destination(KeyScope target, List<KeyScope> sources) {
     /// The destination of a program that reads these inputs and its own additional files.
     static Destination of(Location output, List<Location> inputs, Program program) {
@@ -108,7 +109,8 @@ public final class ResultPreview {
     return true;
   }
 
-  /// Replaces sources by their folders until they fit into a request. That can only add warnings.
+  /// Replaces sources with their parent folders until they fit into one request. This can add
+  /// warnings, but never hides one.
   private static List<KeyScope> fewer(List<KeyScope> sources) {
     List<KeyScope> distinct = sources.stream().distinct().toList();
     if (distinct.size() <= PreviewOperations.MAX_FILES) {

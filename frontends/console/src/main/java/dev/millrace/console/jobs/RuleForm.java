@@ -76,7 +76,7 @@ public final class RuleForm {
     this.options = present.flatMap(RuleDefinition::options).orElse(RuleOptions.USUAL);
     this.templates = new Templates(request.millrace()).list();
     String path = folder.map(Folder::path).orElse("");
-    // A whole bucket has no folder beside it.
+    // A bucket's root has no sibling folder to suggest for the results.
     String beside = folder.filter(it -> !it.prefix().isEmpty()).isPresent() ? path : "";
     fields
         .put("name", path.replaceAll("[^A-Za-z0-9]+", "-").replaceFirst("(?<=^.{64}).*|-$", ""))
@@ -136,7 +136,8 @@ public final class RuleForm {
         : Optional.empty();
   }
 
-  /// The name of the template with these settings, or empty if it was changed or removed since.
+  /// Returns the name of the template with these settings, or an empty string if it has since been
+  /// changed or removed.
   private String nameOf(String stored) {
     return templates.stream()
         .filter(it ->
@@ -200,7 +201,7 @@ public final class RuleForm {
             .isPresent();
   }
 
-  /// The form is sent to the address of its own page.
+  /// Returns the form's action, which is the URL of its own page.
   public String action() {
     return Url.of(request.exchange().path(), "folder", request.query().text("folder"));
   }
@@ -303,7 +304,8 @@ public final class RuleForm {
         to.bucket(),
         to.prefix(),
         settings.isEmpty() ? Optional.of(readTemplate(form)) : Optional.empty(),
-        // The same settings can have another JSON text, which would count as a change.
+        // Keep the stored JSON if the settings are unchanged. Equal settings can serialize
+        // differently, which would count as a change.
         present.isPresent() && settings.equals(base)
             ? present.get().job()
             : settings.map(it -> JobJson.withoutFiles(it.program(), it.options())),

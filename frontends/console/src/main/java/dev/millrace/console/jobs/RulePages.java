@@ -26,10 +26,10 @@ import java.util.Optional;
 public final class RulePages {
   /// The page of a rule.
   ///
-  /// @param accounts that an administrator can make its owner
+  /// @param accounts the accounts that an administrator can choose as the rule's owner
   public record OneRule(RuleDetails details, List<String> accounts) {}
 
-  /// The outputs of a rule whose inputs are deleted.
+  /// A rule's outputs whose input files have been deleted.
   public record Orphans(String rule, RuleOrphans found) {}
 
   private RulePages() {}
@@ -79,7 +79,7 @@ public final class RulePages {
     return "/rules/" + Url.encode(name);
   }
 
-  /// A name with `mr://` as the console shows it.
+  /// Removes `mr://` from a name for display.
   public static String path(String name) {
     return name.substring(Location.SCHEME.length());
   }
@@ -88,7 +88,8 @@ public final class RulePages {
     return new RuleName(request.path("name"));
   }
 
-  /// A rule that was removed meanwhile leaves the page without an error.
+  /// Refreshes a rule's counts. If the rule has been removed, the response is empty rather than an
+  /// error.
   private static void refresh(ConsoleRequest request) {
     try {
       request.fragment("rules/counts", request.call(RuleOperations.GET_RULE, name(request)).rule());
@@ -147,7 +148,8 @@ public final class RulePages {
         url(change.name()));
   }
 
-  /// Results are about to be stored again, and their folder may have been shared or locked since.
+  /// Resumes or retries a rule. It may ask for confirmation first, because the output folder may
+  /// have been shared or locked since the rule last ran.
   private static void restart(
       ConsoleRequest request,
       Operation<RuleName, RuleStatus> operation,

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /// The `millrace run` command that repeats a job, quoted for a shell. Pure.
 ///
-/// @param caveat what to check before running it, or empty
+/// @param caveat what the user should check before running the command, or an empty string
 public record RunCommandLine(String text, String caveat) {
   /// Shell words that don't say what a command is for.
   private static final Set<String> PREAMBLE =
@@ -108,7 +108,8 @@ public record RunCommandLine(String text, String caveat) {
     return words;
   }
 
-  /// The environments of the home's token are in a reserved bucket, and go by their plain names.
+  /// Returns the options for a program's settings. Environments that were added with the home's
+  /// token are stored in a system bucket, and are referred to by name only.
   private static List<String> settings(ProgramSettings settings) {
     Stream<String> environment =
         settings.environmentArchive().stream()
@@ -150,7 +151,7 @@ public record RunCommandLine(String text, String caveat) {
       return List.of("--rows=FILE");
     }
     List<Explanation.Input> inputs = job.inputs();
-    // Files that are listed one by one would lose their subfolders in the names of the results.
+    // Listing the files individually would drop their subfolders from the names of the results.
     boolean nested = settings.each() && inputs.stream().anyMatch(it -> it.label().contains("/"));
     if (inputs.size() == job.inputCount() && !(nested && job.inputFolder().isPresent())) {
       if (inputs.stream().anyMatch(it -> it.ref().bucket().system())) {
@@ -171,8 +172,8 @@ public record RunCommandLine(String text, String caveat) {
     return file.bucket().system() ? input.label() : Location.SCHEME + Location.of(file);
   }
 
-  /// Line breaks stay as they are, inside single quotes. A tab would trigger completion when it is
-  /// pasted, so it is escaped like the other control characters.
+  /// Quotes a word for a shell. Line breaks are kept inside single quotes. A pasted tab would
+  /// trigger completion, so tabs are escaped like other control characters.
   private static String quoted(String word) {
     return word.contains("\n")
             && word.chars().noneMatch(c -> c != '\n' && Character.isISOControl(c))

@@ -23,7 +23,8 @@ public record StoredEnvironment(String value, String label) {
   /// Lists the caller's own environments, followed by those in other buckets that the caller may
   /// read.
   ///
-  /// @param current is listed even if it is stored elsewhere or was deleted
+  /// @param current the selected environment, which is listed even if it is stored elsewhere or was
+  ///   deleted
   static List<StoredEnvironment> list(ConsoleRequest request, Optional<ObjectRef> current) {
     Stream<ObjectRef> stored =
         request.files().buckets().stream()

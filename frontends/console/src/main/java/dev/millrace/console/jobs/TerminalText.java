@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 /// meaning here, such as links and window titles, are dropped. The result is still plain text,
 /// which the template escapes.
 public final class TerminalText {
-  /// A run of characters that look alike.
+  /// A run of characters with the same style.
   ///
-  /// @param classes its CSS classes, or empty for plain text
+  /// @param classes the CSS classes, or an empty string for plain text
   public record Span(String text, String classes) {}
 
   /// @param colour an index into [#COLOURS], or -1 for the default
@@ -71,8 +71,8 @@ public final class TerminalText {
     return terminal.spans();
   }
 
-  /// The colour space in `38:2::255:0:0` is empty, and is removed so that both notations read
-  /// alike.
+  /// Parses a control sequence's parameters. The empty colour space in `38:2::255:0:0` is removed,
+  /// so that the colon and semicolon notations give the same numbers.
   private static List<Integer> numbers(String parameters) {
     return Stream.of(parameters.replace("::", ":").split("[;:]", -1))
         .map(it -> it.isEmpty() ? 0 : it.length() > 6 ? 999_999 : Integer.parseInt(it))

@@ -27,10 +27,11 @@ public final class WorkflowPages {
   private static final int MAX_STEPS = 5000;
   private static final int PAGE_STEPS = 50;
 
-  /// A row of the table.
+  /// A row of the steps table.
   ///
-  /// @param machine empty until the step has started
-  /// @param memoryBytes its peak, or its current use while it runs. 0 if unknown
+  /// @param machine the machine's name, or an empty string until the step has started
+  /// @param memoryBytes the step's peak memory use, its current use while it is running, or 0 if
+  ///   unknown
   public record StepRow(
       JobSummary summary, String machine, long elapsedMillis, long cpuMillis, long memoryBytes) {}
 
@@ -50,7 +51,8 @@ public final class WorkflowPages {
           .map(it -> Url.of(run.url(), "first", it));
     }
 
-    /// The selection is part of the address, so that the log doesn't change under the reader.
+    /// Returns the URL for live updates. It includes the selected step, so that an update doesn't
+    /// switch to another log while the user is reading.
     public String liveUrl() {
       return Url.of("/live" + url(selected), "shown", logs.shown());
     }

@@ -23,7 +23,7 @@ public record WorkflowRun(String name, List<JobSummary> steps, boolean complete)
             .toList();
   }
 
-  /// The run that a job in a list belongs to, with those of its steps that the list has.
+  /// Returns the run that a listed job belongs to, containing only the steps that are in the list.
   public static Optional<WorkflowRun> of(JobSummary job, JobList list) {
     return job.run()
         .map(name ->

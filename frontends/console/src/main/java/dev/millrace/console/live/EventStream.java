@@ -14,17 +14,18 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/// The server-sent events at `/events`. They carry no figures, only a digest for each topic, so one
-/// stream serves all tabs of a browser. A tab fetches its own part when a digest changes.
-/// `stream.js` is the other half.
+/// Serves server-sent events at `/events`. The events carry only a digest for each topic, not the
+/// data itself, so one stream can serve all of a browser's tabs. Each tab fetches its own data when
+/// a digest changes. `stream.js` is the client.
 ///
 /// | event | when |
 /// |---|---|
-/// | `digests` | at the beginning, and after a change |
-/// | `ping` | after a silence, so that both sides notice a broken connection |
+/// | `digests` | at the start, and after a change |
+/// | `ping` | after an idle period, so that both sides notice a broken connection |
 /// | `ended` | the session has ended. This is the last event |
 public final class EventStream {
-  /// A caller is cached for a second, so a stream outlives its session by at most 1.4 s.
+  /// How often the session and the digests are checked. Callers are cached for a second, so a
+  /// stream outlives its session by at most 1.4 s.
   private static final Duration CHECK = Duration.ofMillis(400);
 
   private static final Duration PING = Duration.ofSeconds(10);
@@ -33,7 +34,7 @@ public final class EventStream {
       Map.of(
           "Content-Type", "text/event-stream",
           "Cache-Control", "no-store",
-          // nginx would collect the events.
+          // Otherwise nginx would buffer the events.
           "X-Accel-Buffering", "no");
 
   private EventStream() {}
@@ -76,7 +77,8 @@ public final class EventStream {
       } while (!permit.replaced().await(CHECK.toMillis(), TimeUnit.MILLISECONDS)
           && !request.exchange().stopping());
     } catch (MillraceException e) {
-      // Also a session that can't be checked loses its stream, and the browser opens a new one.
+      // If the session merely can't be checked, the stream closes too, and the browser opens a new
+      // one.
       if (e.code() == ErrorCode.UNAUTHENTICATED) {
         send(out, "ended", "{}");
       }

@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/// Names the files of jobs for the rows of a list.
+/// Summarises the input files of jobs for display in a list.
 public final class InputNames {
   private static final int NAMED_INPUTS = 2;
 
   private InputNames() {}
 
-  /// @param known an earlier answer. The inputs of a job are read only once
+  /// @param known the names from an earlier call, so that each job's inputs are read only once
   static Map<JobId, String> of(Jobs source, List<JobProgress> jobs, Map<JobId, String> known) {
     Map<JobId, String> names = new HashMap<>();
     for (JobProgress progress : jobs) {

@@ -20,13 +20,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The jobs of a viewer at one moment.
+/// A snapshot of the jobs that a viewer can see.
 ///
-/// @param jobs those that have not ended, and then the others, each newest first. At most
-///   [#MAX_JOBS]
-/// @param inputs the files of each job, in words
+/// @param jobs unfinished jobs followed by finished ones, each newest first. At most [#MAX_JOBS]
+/// @param inputs a description of each job's input files
 /// @param analyses the states of the analyses whose jobs have succeeded. Each is read only once
-/// @param counts of all jobs, also of those that are left out
+/// @param counts the counts of all jobs, including those that aren't listed
 /// @param listedNanos when the jobs were last listed
 public record JobList(
     List<JobProgress> jobs,
@@ -36,8 +35,9 @@ public record JobList(
     long listedNanos) {
   public static final int MAX_JOBS = 100;
 
-  /// While the counts stay the same, only the jobs that have not ended are asked for. Changes can
-  /// cancel out in the counts, so all jobs are listed again after this time.
+  /// The maximum time between full listings. While the counts stay the same, only unfinished jobs
+  /// are refreshed. However, changes can cancel out in the counts, so a full listing is still
+  /// needed periodically.
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(20);
 
   static JobList read(Millrace millrace, Clock clock, Optional<JobList> previous) {
@@ -109,7 +109,8 @@ public record JobList(
         .toList();
   }
 
-  /// On one machine only the history says how many pieces run.
+  /// Adds the number of running tasks to a job's progress. On a standalone node, only the job's
+  /// history has that number.
   private static JobProgress withWork(Jobs source, JobProgress progress) {
     var work = source.pieces(progress.job().id(), Integer.MAX_VALUE).nodes();
     return progress.with(new JobSpread(work, 0, Optional.empty(), Optional.empty()));

@@ -11,7 +11,8 @@ import dev.millrace.model.task.JobHistory;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// The figures of the pages that update themselves, each at most a tick old. Thread-safe.
+/// Provides the data for pages that update themselves, from shared snapshots that are at most one
+/// tick old. Thread-safe.
 public final class LiveData {
   private final Clock clock;
   private final Snapshots<JobList> jobs;
@@ -38,7 +39,8 @@ public final class LiveData {
     return storeSnapshot(request).await();
   }
 
-  /// The names of nodes. Without the state of the machines, they are made from the ids.
+  /// Returns a function that gives the display names of nodes. If the machines' state is
+  /// unavailable, names are derived from node IDs.
   public Function<NodeId, String> names(ConsoleRequest request) {
     Snapshot<StoreState> snapshot = storeSnapshot(request);
     try {
@@ -48,7 +50,7 @@ public final class LiveData {
     }
   }
 
-  /// The first page of the attempts of a job that runs.
+  /// Returns the first page of a running job's attempts.
   public JobHistory history(ConsoleRequest request, JobId id) {
     Millrace millrace = request.millrace();
     return histories
@@ -56,8 +58,9 @@ public final class LiveData {
         .await();
   }
 
-  /// The data of an event, as JSON: a digest for each topic, or null where it can't be read. Absent
-  /// while a topic is read for the first time. Does not wait.
+  /// Returns the JSON data for an event, without waiting. It has a digest for each topic, or null
+  /// for a topic that can't be read. The result is empty while a topic is being read for the first
+  /// time.
   Optional<String> digests(ConsoleRequest request) {
     Snapshot<JobList> list = jobsSnapshot(request);
     Snapshot<StoreState> state = storeSnapshot(request);

@@ -7,18 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
-/// Bounds the event streams of a gateway. Thread-safe.
+/// Limits the number of open event streams on a gateway. Thread-safe.
 final class OpenStreams {
-  /// A quarter of the requests that a gateway handles at the same time.
+  /// A quarter of the requests that a gateway can handle concurrently.
   static final int MAX_STREAMS = 64;
 
-  /// A further stream ends the oldest one of its account. That one is most likely left from a
-  /// closed tab, which only a write would reveal.
+  /// Beyond this limit, a new stream replaces the account's oldest stream. That stream most likely
+  /// belongs to a closed tab, which the server would only notice on its next write.
   static final int MAX_PER_ACCOUNT = 16;
 
-  /// The place of one stream.
+  /// The permit for one open stream.
   ///
-  /// @param replaced opens when the stream has to end
+  /// @param replaced released when the stream must end
   record Permit(String account, CountDownLatch replaced) {}
 
   @GuardedBy("this")

@@ -19,11 +19,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Values that are read at most once in a tick, however many pages show them, and only while a page
-/// asks. A value is read with the rights of a viewer, and shared only among the pages of that
-/// account, or among administrators. Thread-safe.
+/// Caches values for live pages. Each value is read at most once per tick, however many pages show
+/// it, and only while some page is asking for it. It is read with a viewer's permissions, and
+/// shared only among that account's pages, or among administrators. Thread-safe.
 ///
-/// Each read has a thread of its own, so that a node that does not answer stalls no event stream.
+/// Each read runs on its own thread, so that an unresponsive node doesn't stall any event stream.
 final class Snapshots<V> {
   static final Duration TICK = Duration.ofSeconds(2);
 
@@ -41,9 +41,9 @@ final class Snapshots<V> {
     this.clock = clock;
   }
 
-  /// The value that a viewer gets for a name. The first call after a tick begins to read it again.
+  /// Returns a viewer's snapshot of the named value. The first call after a tick starts a refresh.
   ///
-  /// @param read gets the value before, if there is one
+  /// @param read reads the value, given the previous value if there is one
   synchronized Snapshot<V> of(Caller viewer, String name, Function<Optional<V>, V> read) {
     String key = key(viewer, name);
     Snapshot<V> snapshot = snapshots.get(key).orElseGet(() -> new Snapshot<>(clock));
@@ -60,7 +60,7 @@ final class Snapshots<V> {
     return (viewer.administrator() ? "" : viewer.id()) + "/" + name;
   }
 
-  /// One value. Thread-safe.
+  /// One cached value and its current refresh. Thread-safe.
   static final class Snapshot<V> {
     private final Clock clock;
 
@@ -109,7 +109,7 @@ final class Snapshots<V> {
               : failedBefore || olderThan(READ_TIME));
     }
 
-    /// Waits for the read that has begun last, and throws its failure.
+    /// Waits for the most recently started read, and returns its value or throws its failure.
     V await() {
       try {
         return reading().get(READ_TIME.toMillis(), TimeUnit.MILLISECONDS);

@@ -20,13 +20,15 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What a viewer may know of the machines at one moment. A user gets only the first three parts.
+/// A snapshot of the store's state, limited to what a viewer may see. Non-administrators get only
+/// the first three components.
 ///
-/// @param singleCopyBuckets the viewer's buckets that keep one copy of each file
-/// @param backup when the last good backup was made. It is read only for one machine
-/// @param cluster absent on one machine
-/// @param ledger of a cluster or of one machine
-/// @param samples of the last seconds, oldest first
+/// @param singleCopyBuckets the viewer's buckets that keep only one copy of each file
+/// @param backup the time of the last successful backup, which is read only if the store is on a
+///   single machine
+/// @param cluster the cluster's status, or empty on a standalone node
+/// @param ledger the redundancy ledger of the cluster or standalone node
+/// @param samples the stored sizes over the last few seconds, oldest first
 public record StoreState(
     Health health,
     List<String> singleCopyBuckets,
@@ -35,7 +37,8 @@ public record StoreState(
     Optional<LedgerReport> ledger,
     List<Machine> machines,
     List<Sample> samples) {
-  /// Nodes report every few seconds, so a rate needs a longer time.
+  /// The window over which growth is measured. Nodes report only every few seconds, so it must span
+  /// several reports.
   private static final Duration RATE_WINDOW = Duration.ofSeconds(12);
 
   /// The stored bytes of the machines that have reported.
@@ -80,7 +83,8 @@ public record StoreState(
     return backup.separateMillis().or(backup::timeMillis);
   }
 
-  /// How fast the stored bytes grow, all copies counted. Absent until there are two samples.
+  /// Returns how fast the stored data is growing, counting all copies. Empty until there are two
+  /// samples.
   public Optional<Long> growthBytesPerSecond() {
     if (samples.size() < 2) {
       return Optional.empty();
@@ -111,7 +115,7 @@ public record StoreState(
     return "Machine " + node.brief();
   }
 
-  /// A sentence of the cluster, with the names of machines in place of the ids of nodes.
+  /// Replaces the node IDs in a cluster message with machine names.
   public String named(String sentence) {
     String text = sentence;
     for (Machine machine : machines) {
@@ -120,8 +124,8 @@ public record StoreState(
     return text;
   }
 
-  /// Returns a digest that changes when a page would change. It leaves out what changes all the
-  /// time and is not shown: the times of reports, and the last digits of sizes.
+  /// Returns a digest that changes whenever a page would change. It omits values that change
+  /// constantly but aren't shown: report times and the last digits of sizes.
   int digest() {
     return List.of(
             health,

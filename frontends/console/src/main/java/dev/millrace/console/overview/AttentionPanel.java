@@ -21,12 +21,12 @@ import java.util.Optional;
 
 /// The Overview's list of items that need attention.
 ///
-/// @param items absent when they can't be read
+/// @param items the items, or empty if they can't be read
 public record AttentionPanel(Optional<Items> items) {
-  /// The most items that are shown of each topic, apart from recordings.
+  /// The maximum number of items shown per topic, except for recordings.
   private static final int MAX_OF_TOPIC = 5;
 
-  /// The toast after a mark.
+  /// The toast that is shown after items are marked as seen.
   public record Marked(Marks marks, String back) {}
 
   static void addTo(Routes routes) {
@@ -45,7 +45,8 @@ public record AttentionPanel(Optional<Items> items) {
         });
   }
 
-  /// The Overview must also open while the catalog can't answer.
+  /// Reads the items. Failures give an empty panel, because the Overview must open even while the
+  /// catalog is unavailable.
   static AttentionPanel of(ConsoleRequest request) {
     try {
       return new AttentionPanel(Optional.of(request.call(AttentionOperations.LIST)));
@@ -74,7 +75,7 @@ public record AttentionPanel(Optional<Items> items) {
         .count();
   }
 
-  /// Whether further items come when these are marked.
+  /// Returns whether more items will appear once the shown items are marked as seen.
   public boolean hasMore() {
     return items
         .filter(all -> all.more() || all.recordings() + others() > shown().size())

@@ -13,12 +13,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The list that leads an administrator through the first day. Each step but the copy of the key is
-/// done when the store's state says so.
+/// The Getting started checklist for administrators. Each step is checked off automatically from
+/// the store's state, except saving the master key, which the administrator confirms.
 ///
 /// @param backedUp whether a backup has succeeded
-/// @param invited whether there is a second account
-/// @param closed whether public access through S3 is withheld
+/// @param invited whether a second account exists
+/// @param closed whether public access through S3 is blocked
 public record FirstSteps(
     FirstDayOperations.FirstDay state, boolean backedUp, boolean invited, boolean closed) {
   public static final int COUNT = 5;
@@ -43,8 +43,8 @@ public record FirstSteps(
         });
   }
 
-  /// The list for the Overview, while something is left to do. The Overview must also open while
-  /// the catalog can't answer.
+  /// Returns the checklist for the Overview, if any step remains. Failures give an empty result,
+  /// because the Overview must open even while the catalog is unavailable.
   static Optional<FirstSteps> pending(ConsoleRequest request) {
     try {
       return Optional.of(request)
@@ -79,7 +79,8 @@ public record FirstSteps(
     request.done(message, "/");
   }
 
-  /// Whether links lead other machines here.
+  /// Returns whether the public URL used in links is reachable from other machines, meaning that it
+  /// isn't a loopback address.
   public boolean reachable() {
     return !state.publicUrl().isEmpty() && !Hosts.isLoopbackUrl(state.publicUrl());
   }

@@ -17,16 +17,18 @@ import java.util.Optional;
 
 /// The page at `/`.
 public final class OverviewPage {
-  /// The figures of the page.
+  /// The part of the Overview that updates itself.
   ///
-  /// @param jobs absent when they can't be read. The rest of the page then says why
+  /// @param jobs the jobs, or empty if they can't be read, in which case the rest of the page
+  ///   explains why
   public record View(StoreState store, Optional<JobList> jobs) {
-    /// What needs a person, or else the advice that can wait.
+    /// Returns the non-urgent reminders if `reminders` is true, and the problems that need
+    /// attention if not.
     public List<Problem> concerns(boolean reminders) {
       return AdminWarnings.of(store).stream().filter(it -> it.reminder() == reminders).toList();
     }
 
-    /// The pieces that a node computes, of all jobs.
+    /// Returns the number of tasks that a node is running, across all jobs.
     public int running(NodeId node) {
       return unfinished().stream()
           .flatMap(job -> job.spread().stream())
@@ -46,7 +48,7 @@ public final class OverviewPage {
     }
   }
 
-  /// The figures, and the part of the page that does not update itself.
+  /// The whole Overview: the live data plus the parts that don't update themselves.
   public record Whole(AttentionPanel attention, View figures, Optional<FirstSteps> steps) {}
 
   private OverviewPage() {}

@@ -9,10 +9,11 @@ import dev.millrace.model.cluster.Redundancy;
 import java.util.List;
 import java.util.Optional;
 
-/// The answer to "are my files safe?". It calls files safe only when they outlast a machine.
+/// The Overview's verdict on whether the files are safe. It calls them safe only if they would
+/// survive the loss of a machine.
 ///
 /// @param tone `ok`, `plain`, `warn` or `bad`
-/// @param rest the second, quieter half of the sentence
+/// @param rest the second half of the sentence, which is shown with less emphasis
 public record Safety(String tone, String sentence, String rest, String detail) {
   private static final int NAMED_BUCKETS = 3;
 
@@ -89,7 +90,8 @@ public record Safety(String tone, String sentence, String rest, String detail) {
     return complete(state, cluster.healthy());
   }
 
-  /// Every file has the copies that its bucket asks for.
+  /// Returns the verdict for the case in which every file has all the copies that its bucket
+  /// requires.
   private static Safety complete(StoreState state, boolean healthy) {
     if (state.health().domains() < 2) {
       return new Safety(

@@ -4,7 +4,7 @@ import dev.millrace.console.admin.Machine;
 import dev.millrace.model.DiskInfo;
 import java.util.List;
 
-/// The sums of a machine's disks, as their file systems report them.
+/// The total free space and capacity of a machine's disks, as their file systems report them.
 public record Space(long freeBytes, long capacityBytes) {
   public static Space of(Machine machine) {
     List<DiskInfo> disks = machine.disks();

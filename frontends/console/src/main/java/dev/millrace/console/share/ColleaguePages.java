@@ -17,7 +17,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Sharing with someone who has an account: the dialog, and what the recipient does with a share.
+/// The pages for sharing files with another account: the share dialog, and the recipient's download
+/// and remove actions.
 public final class ColleaguePages {
   private ColleaguePages() {}
 

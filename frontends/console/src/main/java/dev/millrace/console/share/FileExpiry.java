@@ -16,22 +16,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The end of a file that comes before the end of its link.
+/// A warning that a shared file will expire before its link does.
 ///
-/// @param keepMillis until when the file can be kept: the link's end, or a year for one without
-/// @param byLifecycle whether a lifecycle rule sets the date, which then can't be postponed
+/// @param keepMillis the time to which the file's retention can be extended: the link's expiry, or
+///   a year from now if the link has none
+/// @param byLifecycle whether a lifecycle rule sets the expiry, in which case it can't be postponed
 public record FileExpiry(Link link, long millis, long keepMillis, boolean byLifecycle) {
   private static final Comparator<RetentionOperations.Why> EARLIEST =
       Comparator.comparingLong(why -> why.keptUntilMillis().orElse(Long.MAX_VALUE));
 
-  /// A link and a result that last for seven days each end moments apart.
+  /// Differences below this are ignored, because a link and a result that both last seven days
+  /// expire moments apart.
   private static final Duration TOLERANCE = Duration.ofHours(1);
 
-  /// A page asks about only this many files of a link to several.
+  /// The maximum number of files that are checked in a link with several files.
   private static final int CHECKED_FILES = 20;
 
-  /// Finds out when the first file of a link ends. Returns empty when its files outlast the link,
-  /// and for a folder.
+  /// Finds the earliest expiry among a link's files. Returns empty if the files outlast the link,
+  /// or if the link is to a folder.
   public static Optional<FileExpiry> of(ConsoleRequest request, Link link) {
     if (link.state() != LinkOperations.State.ACTIVE) {
       return Optional.empty();
@@ -69,8 +71,8 @@ public record FileExpiry(Link link, long millis, long keepMillis, boolean byLife
                 < link.expiresMillis().orElse(Long.MAX_VALUE) - TOLERANCE.toMillis());
   }
 
-  /// Keeps the file of the link that a request names, and answers with a note in place of the
-  /// offer.
+  /// Extends the retention of the files in the requested link, and responds with a note that
+  /// replaces the offer to do so.
   static void keep(ConsoleRequest request) {
     Link link =
         request.call(LinkOperations.GET_LINK, new LinkOperations.LinkId(request.path("id")));

@@ -20,7 +20,7 @@ public final class LinkPages {
 
   /// A page of links.
   ///
-  /// @param all whether an administrator looks at those of all accounts
+  /// @param all whether an administrator is viewing the links of all accounts
   public record View(Links page, boolean all) {}
 
   private LinkPages() {}

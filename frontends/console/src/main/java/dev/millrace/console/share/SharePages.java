@@ -31,13 +31,14 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The address of a share link. A request that accepts HTML gets the page, unless its query has
-/// `download`. So does the preview of a chat program. Any other gets the bytes. The parameter
-/// `path` names something in a shared folder.
+/// Serves the public URL of a share link. A request that accepts HTML gets a web page, unless its
+/// query contains `download`. Link previews from chat programs also get the page, and all other
+/// requests get the file's contents. The `path` parameter selects an item in a shared folder.
 public final class SharePages {
   private static final String BASIC = "Basic ";
 
-  /// No cache may answer in place of the link, and no proxy may hide that a download broke off.
+  /// Headers that keep caches from serving the link's contents, and proxies from hiding an
+  /// interrupted download.
   private static final Map<String, String> BYTES_HEADERS =
       Map.of("Cache-Control", "no-store", "X-Accel-Buffering", "no", "X-Robots-Tag", "noindex");
 
@@ -67,7 +68,8 @@ public final class SharePages {
         "PUT",
         template + "/{name}",
         request -> new SharePages(access, request).answer(it -> it.upload(request.path("name"))));
-    // The server refuses a path with an encoded '%'.
+    // The name can also be passed in the query, because the server rejects paths with an encoded
+    // '%'.
     routes.open(
         "PUT",
         template,
@@ -217,7 +219,7 @@ public final class SharePages {
         "password: it is not accepted without encryption: begin the address with https://");
   }
 
-  /// The password of RFC 7617. The name before it is ignored.
+  /// Returns the password from HTTP Basic authentication (RFC 7617). The user name is ignored.
   private Optional<String> basicPassword() {
     return exchange
         .header("Authorization")
@@ -234,8 +236,8 @@ public final class SharePages {
         });
   }
 
-  /// Each link has its own cookie. A browser sends it to every path and port, so its name must not
-  /// have the token.
+  /// Returns the name of this link's cookie. Browsers send the cookie to every path and port of the
+  /// host, so its name must not contain the token.
   private String cookieName() {
     return "millrace-link-" + Integer.toHexString(token.hashCode());
   }
@@ -270,7 +272,8 @@ public final class SharePages {
     }
   }
 
-  /// The reason and the remedy of `what: why: what to do`. The page's heading says the rest.
+  /// Turns the reason and remedy of a `what: why: what to do` message into sentences. The page's
+  /// heading already gives the subject.
   private static String sentences(MillraceException failure) {
     return Stream.of(String.valueOf(failure.getMessage()).split(": ", 3))
         .skip(1)

@@ -7,12 +7,12 @@ import dev.millrace.console.frame.Url;
 import dev.millrace.model.KeyPaths;
 import java.util.Optional;
 
-/// What the page of a link shows: a file, or a page of a folder.
+/// The contents of a share link's page: a file, or one page of a folder.
 ///
-/// @param url the path of the link itself
+/// @param url the URL path of the link itself
 /// @param sender the name to show for the link's creator
-/// @param path below the shared folder; empty for what the link names
-/// @param fileEndMillis when the shared file ends, if the link would last longer
+/// @param path the path within the shared folder, or an empty string for the shared item itself
+/// @param fileEndMillis when the shared file expires, if that is before the link does
 public record Shared(
     String url,
     String sender,
@@ -22,9 +22,9 @@ public record Shared(
     Optional<PublicLinks.Listing> listing,
     Optional<Long> fileEndMillis) {
 
-  /// The form for the password of a link.
+  /// The password form of a protected link.
   ///
-  /// @param problem empty before the first attempt
+  /// @param problem the error message, or an empty string before the first attempt
   public record Locked(String url, String problem) {}
 
   /// The page of an upload link.
@@ -39,7 +39,8 @@ public record Shared(
     return path.isEmpty() ? about.name() : nameOf(path);
   }
 
-  /// The last part of a path. That of a folder has no `/` at its end, unless it is empty.
+  /// Returns the last segment of a path. A folder's trailing slash is removed, unless the folder's
+  /// name is empty.
   public static String nameOf(String entry) {
     String name = entry.substring(KeyPaths.parent(entry).length());
     return name.length() > 1 && name.endsWith("/") ? name.substring(0, name.length() - 1) : name;

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// One column of numbers as bars, which the first column names. Positions are percentages of the
-/// width.
+/// A bar chart of one numeric column, labelled by the result's first column. Positions are
+/// percentages of the width.
 public record BarChart(String title, List<Bar> bars) {
   private static final int MAX_BARS = 60;
 

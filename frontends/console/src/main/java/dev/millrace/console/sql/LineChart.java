@@ -12,9 +12,10 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// One column of numbers over time, with a line for each group. All lines share both axes.
+/// A line chart of one numeric column over time, with a line for each group. All lines share both
+/// axes.
 ///
-/// @param first the earliest time, as `last` is the latest
+/// @param first the label of the earliest time; `last` is that of the latest
 public record LineChart(
     String title, List<Line> lines, String least, String most, String first, String last) {
   private static final int MAX_CHARTS = 3;
@@ -24,8 +25,8 @@ public record LineChart(
 
   /// One group's line.
   ///
-  /// @param label the group's name, or empty if the result has no groups
-  /// @param path for SVG, in a box of 100 by 100. It has a gap at each NULL
+  /// @param label the group's name, or an empty string if the result has no groups
+  /// @param path an SVG path in a 100 by 100 box, with a gap at each NULL
   public record Line(String label, String path) {}
 
   /// A chart for each of the first three columns of numbers, if the result is a [TimeSeries].
@@ -93,7 +94,7 @@ public record LineChart(
     for (var row : rows.entrySet()) {
       double value = Numbers.parse(row.getValue().get(column), '.');
       if (Double.isFinite(value)) {
-        // A segment without length draws the value that stands between two gaps.
+        // The zero-length segment makes an isolated value between two gaps visible.
         path.append(
             String.format(
                 Locale.ROOT,

@@ -25,9 +25,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// The job of a query, with its table when that is ready.
+/// A query's job, together with its result table once that is ready.
 ///
-/// @param table absent also when it has expired, or is too large to show
+/// @param table the result, or empty if it isn't ready, has expired or is too large to show
 public record QueryJob(JobSummary summary, Query query, Optional<ResultTable> table) {
   private static final long MAX_BYTES = 8 * ByteUnits.MIB;
   private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}_]+|\"[^\"]*\"|'[^']*'|\\S");
@@ -69,7 +69,7 @@ public record QueryJob(JobSummary summary, Query query, Optional<ResultTable> ta
     return summary.job().state() == JobState.SUCCEEDED;
   }
 
-  /// Why it has no result, in the words of the page.
+  /// Describes why the query failed, worded for the page.
   public String failure() {
     FailureText text = FailureText.of(summary.job());
     return text.advice().isEmpty()
@@ -77,7 +77,7 @@ public record QueryJob(JobSummary summary, Query query, Optional<ResultTable> ta
         : text.sentences();
   }
 
-  /// The line of the query that has the mistake, divided around the word at its place.
+  /// The line of the query that contains the error, split around the offending word.
   public record ErrorLine(String before, String word, String after) {}
 
   public Optional<ErrorLine> mistake() {

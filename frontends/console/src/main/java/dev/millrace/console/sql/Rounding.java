@@ -5,16 +5,16 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 
-/// Shortens the fractions of a result for reading. Pure.
+/// Rounds the decimal numbers in a query result for display. Pure.
 public final class Rounding {
   private static final int DECIMALS = 3;
 
-  /// The precision for numbers below 1, of which three decimals may leave nothing.
+  /// The significant digits for numbers below 1, which three decimals could round to zero.
   private static final MathContext SMALL = new MathContext(4);
 
   private Rounding() {}
 
-  /// The cell itself, unless it is a number with a long fraction.
+  /// Rounds a cell if it is a number with many decimals, and otherwise returns it unchanged.
   public static String of(Column column, String cell) {
     return column.numeric() && cell.matches("-?\\d+\\.\\d{4,}(?:e[-+]\\d+)?")
         ? of(new BigDecimal(cell))

@@ -24,8 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The form for a query, its result, and the preview of a Parquet file. Each of them is a job of
-/// the caller.
+/// The SQL page, with its query form and results, and the preview of Parquet files. Every query
+/// runs as a job of the caller.
 public final class SqlPages {
   private static final JobOptions OPTIONS =
       new JobOptions(Query.USUAL_LIMITS, false, Priority.NORMAL);
@@ -106,7 +106,7 @@ public final class SqlPages {
             .form()
             .text("answers")
             .lines()
-            // A message quotes an answer for the shell.
+            // Messages show answers with shell quoting, so remove the quotes from pasted ones.
             .map(line -> line.strip().replaceFirst("^'(.*)'$", "$1"))
             .filter(line -> !line.isEmpty())
             .toList());
@@ -158,7 +158,8 @@ public final class SqlPages {
             Picker.ofInputs(request, List.of())));
   }
 
-  /// Computes all rows, from the same versions as the rows that are shown.
+  /// Exports a query's full result, computed from the same file versions as the rows that are
+  /// shown.
   private static void export(ConsoleRequest request) {
     QueryJob shown = job(request);
     boolean csv = !request.form().text("format").equals("parquet");

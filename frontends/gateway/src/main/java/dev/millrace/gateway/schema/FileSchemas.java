@@ -68,7 +68,8 @@ public final class FileSchemas {
 
   public record Copy(Reference source, String bucket, String key, Optional<Attributes> file) {}
 
-  /// A line of the answer to a transfer by file name. It has exactly one of these fields.
+  /// One line of the response to a transfer of a file that was passed by path. Exactly one field is
+  /// set.
   public record TransferLine(
       Optional<Long> moved,
       Optional<Long> read,

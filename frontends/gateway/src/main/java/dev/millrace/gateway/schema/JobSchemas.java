@@ -85,7 +85,7 @@ public final class JobSchemas {
 
   record StepResult(int exitStatus, long stdoutBytes, long stderrBytes, List<String> changed) {}
 
-  /// A cut has `unit`, `format` or both.
+  /// Describes how input is split into pieces. It has `unit`, `format` or both.
   record Cut(
       Optional<Program.Cut.Unit> unit,
       Optional<Program.Cut.Unit> format,

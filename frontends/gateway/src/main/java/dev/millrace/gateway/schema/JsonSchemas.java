@@ -77,7 +77,7 @@ public final class JsonSchemas {
     return new JsonSchemas(Optional.class::equals, IN_CAPITALS);
   }
 
-  /// Returns a new schema that refers to no other one.
+  /// Returns a new, self-contained schema for a type.
   public ObjectNode of(Class<?> type) {
     return generator.generateSchema(type);
   }

@@ -3,9 +3,10 @@ package dev.millrace.gateway.schema;
 import java.util.List;
 import java.util.Optional;
 
-/// A query as JSON. Unlike the other records of this package, it is also what reads the request.
+/// The JSON form of a SQL request. Unlike the other records in this package, it is also used to
+/// parse the request.
 ///
-/// @param parameters an array, or an object by name
+/// @param parameters an array of positional parameters, or an object of named parameters
 public record SqlRequest(
     String query,
     Optional<Object> parameters,

@@ -31,12 +31,12 @@ public final class Acls {
 
   private Acls() {}
 
-  /// Whether a header, in lower case, gives a list.
+  /// Returns whether a lowercase header name specifies an ACL.
   public static boolean isHeader(String name) {
     return name.equals("x-amz-acl") || name.startsWith("x-amz-grant-");
   }
 
-  /// The list that the headers give a new bucket.
+  /// Returns the ACL that the headers specify for a new bucket.
   public static Acl ofNewBucket(S3Call call) {
     Grantee owner = Grantee.of(call.caller());
     Acl acl = obeyed(call, owner, owner).orElse(Acl.ofOwner(owner));
@@ -44,8 +44,8 @@ public final class Acls {
     return acl;
   }
 
-  /// The list that the headers give a new version, as it is stored. To grant something to others is
-  /// to share, and needs that right.
+  /// Returns the ACL that the headers specify for a new version, in its stored form. Granting
+  /// access to others counts as sharing, and needs that permission.
   public static String ofNewObject(S3Call call) {
     Grantee owner = Grantee.of(call.caller());
     BucketAccess bucket = call.access().rules();
@@ -76,12 +76,12 @@ public final class Acls {
     call.access().checkAcl(acl);
   }
 
-  /// The list of a new multipart upload. It always names who began the upload.
+  /// Returns the ACL of a new multipart upload, which always names the account that started it.
   public static String ofNewUpload(S3Call call, String asked) {
     return asked.isEmpty() ? Acl.ofOwner(Grantee.of(call.caller())).text() : asked;
   }
 
-  /// The list of a version. Without one of its own it belongs to the bucket's owner.
+  /// Returns a version's ACL. A version without its own ACL belongs to the bucket's owner.
   public static Acl ofObject(S3Call call, String stored) {
     return Acl.parse(stored).orElseGet(() -> Acl.ofOwner(call.access().rules().acl().owner()));
   }

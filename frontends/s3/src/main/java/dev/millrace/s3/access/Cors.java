@@ -17,7 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The CORS rules of a bucket, which let the pages of other sites call it. They give no rights.
+/// Handles a bucket's CORS rules, which let pages on other sites call it. They grant no
+/// permissions.
 public final class Cors {
   private static final int XML_BYTES = 20 << 10;
   private static final String ROOT = "CORSConfiguration";
@@ -25,7 +26,8 @@ public final class Cors {
 
   private static final List<String> METHODS = List.of("GET", "HEAD", "PUT", "POST", "DELETE");
 
-  /// A browser ignores the `*` in a request with credentials.
+  /// The headers to expose. They are listed by name because browsers ignore `*` in a request with
+  /// credentials.
   private static final List<String> EXPOSED =
       List.of(
           "ETag",
@@ -72,9 +74,10 @@ public final class Cors {
     call.answer(204);
   }
 
-  /// Adds the headers for the first rule that allows a request. An `OPTIONS` request must have one.
+  /// Adds the response headers for the first rule that allows a request. An `OPTIONS` request is
+  /// rejected if no rule allows it.
   ///
-  /// @param origins may do anything in a bucket without rules
+  /// @param origins the origins that may make any request to a bucket that has no rules
   public static void addHeaders(
       S3Request request, S3Access access, List<String> origins, Map<String, String> answer) {
     boolean preflight = request.method().equals("OPTIONS");

@@ -27,7 +27,7 @@ public final class Policies {
 
   public static void get(S3Call call) {
     if (call.access().hasMinioDialect()) {
-      call.answerHeader("x-minio-dialect", "true"); // An import reads it.
+      call.answerHeader("x-minio-dialect", "true"); // Imports read this header.
     }
     String json =
         access(call).policy().orElseThrow(S3Error.NO_SUCH_BUCKET_POLICY::exception).json();

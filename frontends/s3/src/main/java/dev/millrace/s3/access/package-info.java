@@ -1,4 +1,6 @@
-/// The handlers of who may use a bucket: ACLs, policies, the public access block and CORS.
+/// The S3 handlers that control who may use a bucket: ACLs, policies, the public access block and
+/// CORS. Start with `Policies`. Like `Acls` and `Cors`, it parses a request and stores the change
+/// in the bucket's `BucketAccess`. Permissions are enforced by the guard, not here.
 @NullMarked
 package dev.millrace.s3.access;
 

@@ -21,17 +21,17 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Answers MinIO's administration API. A call that it lacks is refused with Millrace's command, and
-/// never reaches a bucket named `minio`. Thread-safe.
+/// Implements MinIO's administration API. An unsupported call is rejected with a pointer to the
+/// equivalent Millrace command, and never reaches a bucket named `minio`. Thread-safe.
 public final class AdminApi {
   private static final Pattern PATH = Pattern.compile("/minio/admin/v(\\d{1,3})/(.*)");
   private static final int VERSION = 3;
   private static final int BODY_BYTES = 64 << 10;
 
-  /// Makes a newer client repeat its call in the version before.
+  /// Makes a newer client retry its call with the previous API version.
   private static final int UPGRADE_REQUIRED = 426;
 
-  /// The command for the calls whose names have a word.
+  /// Maps a pattern in the name of an unsupported call to the Millrace command to suggest.
   private static final List<Map.Entry<String, String>> COMMANDS =
       List.of(
           Map.entry("service-account|access-key", "'millrace users keys' and 'users revoke-key'"),
@@ -61,12 +61,14 @@ public final class AdminApi {
     this.startNanos = clock.nanoTime();
   }
 
-  /// Only the path decides. Under a host name that means a bucket, the call would become an object.
+  /// Returns whether a request is an admin call. Only the path is checked. Otherwise, under a host
+  /// name that addresses a bucket, the call would be stored as an object.
   public static boolean isFor(S3Request request) {
     return PATH.matcher(request.rawPath()).matches();
   }
 
-  /// Clients read a failure also in the XML of S3, so it is thrown.
+  /// Handles an admin call. Errors are thrown, because clients also understand them in S3's XML
+  /// format.
   public void answer(Exchange exchange, S3Request request) {
     Matcher path = PATH.matcher(request.rawPath());
     if (!path.matches() || Integer.parseInt(path.group(1)) > VERSION) {
@@ -78,7 +80,7 @@ public final class AdminApi {
     var _ = access.administration(signer.caller());
     OptionalLong length = exchange.announcesBody() ? exchange.bodyBytes() : OptionalLong.of(0);
     byte[] body = new Payload(request, signer, exchange::body, length, true).bytes(BODY_BYTES);
-    // The key may have been revoked while the body came.
+    // The key may have been revoked while the body was being received.
     Caller caller = signer.present(access);
     var call =
         new AdminCall(

@@ -28,9 +28,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// One call of an administrator. An account or a group goes by its name at MinIO, if it has one.
+/// One call to the admin API. Accounts and groups are identified by their MinIO names, if they have
+/// any.
 ///
-/// @param secret of the caller's key
+/// @param secret the secret of the caller's access key
 record AdminCall(
     Millrace millrace,
     Caller caller,
@@ -81,7 +82,7 @@ record AdminCall(
     return run(MinioUserOperations.NAMES, Operation.NONE);
   }
 
-  /// The accounts that can be changed here. As at MinIO, the root user is not among them.
+  /// Returns the accounts that this API can change. As in MinIO, the root user isn't among them.
   Map<String, User> users() {
     return byName(
         run(AccountOperations.LIST_USERS, Operation.NONE).users().stream()
@@ -96,7 +97,7 @@ record AdminCall(
         run(AccountOperations.LIST_GROUPS, Operation.NONE).groups(), Group::name, names().groups());
   }
 
-  /// A name of MinIO hides the same name of Millrace.
+  /// Indexes accounts or groups by name. A MinIO name hides an identical Millrace name.
   private static <T> Map<String, T> byName(
       List<T> all, Function<T, String> name, Map<String, String> ofMinio) {
     Map<String, T> own = all.stream().collect(Collectors.toMap(name, it -> it));

@@ -60,7 +60,8 @@ final class AdminCipher {
     throw undecryptable();
   }
 
-  /// The answer has Argon2id, because MinIO's clients for Java and Python know no PBKDF2.
+  /// Encrypts a response. It uses Argon2id, because MinIO's Java and Python clients don't support
+  /// PBKDF2.
   byte[] encrypt(String secret, byte[] plain) {
     byte[] head = new byte[HEAD_BYTES];
     random.nextBytes(head);
@@ -120,8 +121,8 @@ final class AdminCipher {
     };
   }
 
-  /// Argon2 takes a quarter of the smallest heap, so only one runs at a time, and only when there
-  /// is room.
+  /// Derives a key with Argon2. That takes a quarter of the smallest heap, so only one derivation
+  /// runs at a time, and only if there is enough free memory.
   private synchronized byte[] argon2(String secret, byte[] salt) {
     if (!hasRoom()) {
       System.gc(); // house: garbage counts as used, and a lack of memory ends the node.

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Answers `mc admin policy`.
+/// Implements `mc admin policy`.
 record AdminPolicies(AdminCall call) {
   /// An account or a group, with the names of its policies.
   private record Holder(String name, boolean group, List<String> policies) {}
@@ -67,7 +67,8 @@ record AdminPolicies(AdminCall call) {
     return new Response(204, Map.of(), new byte[0]);
   }
 
-  /// Gives exactly these policies, as `mc admin policy set` of older releases does.
+  /// Replaces the attached policies with exactly these, as `mc admin policy set` does in older
+  /// releases.
   Response replace() {
     Holder holder = holder(call.parameter("userOrGroup"), call.parameter("isGroup").equals("true"));
     List<String> names =

@@ -32,7 +32,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Answers `mc admin user`, `group`, and `user svcacct`.
+/// Implements `mc admin user`, `group` and `user svcacct`.
 record AdminUsers(AdminCall call) {
   private static final String ENABLED = "enabled";
 
@@ -102,7 +102,8 @@ record AdminUsers(AdminCall call) {
         .toList();
   }
 
-  /// Removing without members removes the group, which must be empty.
+  /// Adds or removes group members. A removal that lists no members deletes the group, which must
+  /// be empty.
   Response updateGroup() {
     JsonNode update = AdminCall.parse(call.text());
     String name = update.path("group").asText("");
@@ -180,14 +181,14 @@ record AdminUsers(AdminCall call) {
                 time(terms.lifeMillis().map(life -> nowMillis + life)))));
   }
 
-  /// Refuses a service account that is asked for as disabled, because every stored key works.
+  /// Rejects a request to create a disabled service account, because every stored key is active.
   static void requireEnabled(JsonNode key) {
     if (!key.path("status").asText("").matches("|on|enabled")) {
       throw S3Exception.notImplemented("Adding a service account that is disabled");
     }
   }
 
-  /// The year 1 or 1970 stands for no end.
+  /// Parses an expiration time. The year 1 or 1970 means that the key never expires.
   private static Optional<Long> endMillis(String text) {
     try {
       return Optional.of(text)
@@ -209,7 +210,8 @@ record AdminUsers(AdminCall call) {
         : call.user(name).name();
   }
 
-  /// The keys of the caller and of users, without those that stand for a user itself.
+  /// Returns the access keys of the caller and the users, except for the keys that represent a user
+  /// itself.
   private Stream<AccessKey> serviceAccounts() {
     Map<String, User> users = call.users();
     Set<String> parents = users.values().stream().map(User::name).collect(Collectors.toSet());
@@ -229,7 +231,7 @@ record AdminUsers(AdminCall call) {
   }
 
   Response keys() {
-    // The client for Java fails on any other field of an entry.
+    // The Java client fails if an entry has any other field.
     boolean brief = call.request().header("user-agent").orElse("").contains("minio-java");
     String parent = parent(call.request().parameter("user").orElse(""));
     return call.encrypted(
@@ -249,8 +251,8 @@ record AdminUsers(AdminCall call) {
     return call.encrypted(withoutNever(describeKey(serviceAccount())));
   }
 
-  /// Removes the expiration of a key that has none. `svcacct info` shows 1970 as a time in the
-  /// past.
+  /// Removes the expiration field from a key that never expires. Otherwise `svcacct info` would
+  /// show 1970 as a time in the past.
   static Map<String, Object> withoutNever(Map<String, Object> description) {
     Map<String, Object> fields = new TreeMap<>(description);
     fields.remove("expiration", time(Optional.empty()));

@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Decodes a body in the encoding `aws-chunked`. A chunk is verified after its bytes were passed
-/// on, so nothing may be committed before the end. Not thread-safe.
+/// Decodes a body in the `aws-chunked` encoding. Each chunk is verified only after its bytes have
+/// been passed on, so nothing may be committed before the end of the stream. Not thread-safe.
 ///
 /// ```
 /// SIZE[;chunk-signature=HEX] CRLF bytes CRLF     each chunk
@@ -41,8 +41,8 @@ final class AwsChunkedInput extends BlockInput {
   private boolean ended;
   private Optional<String> trailer = Optional.empty();
 
-  /// @param signatures absent when the chunks are not signed
-  /// @param trailerName of the one trailer that must follow
+  /// @param signatures empty if the chunks aren't signed
+  /// @param trailerName the name of the single trailer that must follow the chunks
   AwsChunkedInput(
       InputStream source, Optional<ChunkSignatures> signatures, Optional<String> trailerName) {
     this.source = new BufferedInputStream(source, 2 * LINE_BYTES);
@@ -50,7 +50,7 @@ final class AwsChunkedInput extends BlockInput {
     this.trailerName = trailerName;
   }
 
-  /// The value of the trailer, after the end.
+  /// Returns the trailer's value, once the end of the body has been reached.
   Optional<String> trailer() {
     return trailer;
   }
@@ -101,7 +101,8 @@ final class AwsChunkedInput extends BlockInput {
     }
   }
 
-  /// Clients differ in the empty lines that they send here.
+  /// Reads and verifies the trailer. Empty lines are skipped, because clients differ in how many
+  /// they send.
   private void readTrailer() throws IOException {
     String trailerSignature = "";
     int count = 0;

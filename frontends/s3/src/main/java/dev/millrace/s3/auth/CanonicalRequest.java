@@ -8,15 +8,16 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// The text that Signature Version 4 signs. Its characters are bytes.
+/// Builds the canonical request that Signature Version 4 signs. Each character in it represents one
+/// byte.
 final class CanonicalRequest {
   private static final Pattern BLANKS = Pattern.compile("[ \t]+");
 
   private CanonicalRequest() {}
 
-  /// The text for one spelling of the path.
+  /// Builds the canonical request for one spelling of the path.
   ///
-  /// @param signedHeaders their names, with `;` between them
+  /// @param signedHeaders the names of the signed headers, separated by `;`
   static String of(S3Request request, String path, String signedHeaders, String payloadHash) {
     StringBuilder text = new StringBuilder(512);
     text.append(request.method()).append('\n').append(path).append('\n');
@@ -32,15 +33,16 @@ final class CanonicalRequest {
     return text.append('\n').append(signedHeaders).append('\n').append(payloadHash).toString();
   }
 
-  /// The spellings of the path that clients sign: as it was sent, or in the encoding of S3. Both
-  /// mean the same key.
+  /// Returns the spellings of the path that clients may sign: as it was sent, and in S3's canonical
+  /// encoding. Both refer to the same key.
   static List<String> paths(S3Request request) {
     String sent = request.rawPath();
     String encoded = UriCoding.encodePath(UriCoding.decode(sent));
     return encoded.equals(sent) ? List.of(sent) : List.of(encoded, UriCoding.bytesOf(sent));
   }
 
-  /// The values of a repeated parameter keep their order, as the clients of MinIO sign them.
+  /// Builds the canonical query string. The values of a repeated parameter keep their order,
+  /// because that is how MinIO clients sign them.
   private static String query(S3Request request) {
     SortedMap<String, List<String>> encoded = new TreeMap<>();
     request

@@ -4,8 +4,8 @@ import dev.millrace.base.Text;
 import dev.millrace.s3client.protocol.S3Error;
 import dev.millrace.s3client.protocol.SigningKey;
 
-/// Verifies the chunks of a signed body. Each signature covers the one before it, and the first
-/// covers that of the request. Not thread-safe.
+/// Verifies the chunks of a signed body. Each chunk's signature covers the previous one, and the
+/// first covers the request's signature. Not thread-safe.
 final class ChunkSignatures {
   private static final String EMPTY_SHA256 = SigningKey.sha256("");
 

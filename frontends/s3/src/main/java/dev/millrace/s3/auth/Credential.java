@@ -10,10 +10,10 @@ record Credential(String accessKey, String scope) {
 
   private static final int REGION_CHARS = 64;
 
-  /// Reads `KEY/DAY/REGION/SERVICE/aws4_request`.
+  /// Parses `KEY/DAY/REGION/SERVICE/aws4_request`.
   ///
-  /// @param time of the request, which must be on that day
-  /// @param malformed the code of a failure
+  /// @param time the request's time, which must be on that day
+  /// @param malformed the error to throw for an invalid credential
   static Credential parse(String text, String time, String service, S3Error malformed) {
     String[] parts = text.split("/", -1);
     if (parts.length != 5

@@ -23,15 +23,16 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The body of a request, decoded and verified: its length, the signatures of its chunks, its
-/// SHA-256, its `Content-MD5` and its checksum. A body that is wrong never ends: the read that
-/// would give its last byte, or its end, fails. So a commit after the end takes only verified
-/// bytes. A client that expects `100 Continue` gets it at the first read. Not thread-safe.
+/// A request body that is decoded and verified as it is read: its length, its chunk signatures, its
+/// SHA-256, its `Content-MD5` and its checksum. An invalid body never reaches its end, because the
+/// read that would return its last byte or end-of-stream fails instead. A commit after the end
+/// therefore stores only verified data. A client that expects `100 Continue` gets it on the first
+/// read. Not thread-safe.
 public final class Payload extends BlockInput {
   private static final int MD5_BYTES = 16;
   private static final Pattern SHA256 = Pattern.compile("[0-9a-fA-F]{64}");
 
-  /// A value that the bytes must have.
+  /// A digest that the body must match.
   private record Expected(Hasher hasher, Predicate<byte[]> matches, S3Error error) {}
 
   private final Supplier<InputStream> opener;
@@ -46,10 +47,10 @@ public final class Payload extends BlockInput {
   private boolean ended;
   private @Nullable S3Exception failure;
 
-  /// Checks the headers that describe the body, and reads nothing.
+  /// Validates the headers that describe the body, without reading it.
   ///
-  /// @param rawLength the length of what `raw` gives, if it is known
-  /// @param ownChecksum whether an `x-amz-checksum-` header is about this body
+  /// @param rawLength the length of the stream that `raw` supplies, if known
+  /// @param ownChecksum whether an `x-amz-checksum-` header describes this body
   public Payload(
       S3Request request,
       Signer signer,
@@ -179,13 +180,13 @@ public final class Payload extends BlockInput {
     }
   }
 
-  /// The verified value of the [#checksumAlgorithm], in base 64. Absent before the end.
+  /// Returns the verified checksum in Base64, or empty until the whole body has been read.
   public Optional<String> checksum() {
     return ended ? checksum : Optional.empty();
   }
 
-  /// Why a read has failed, if the body was wrong. This is the answer to the request, whatever the
-  /// reader has made of the `IOException`.
+  /// Returns the error if a read failed because the body was invalid. This error should be the
+  /// response to the request, however the reader handled the `IOException`.
   public Optional<S3Exception> failure() {
     return Optional.ofNullable(failure);
   }

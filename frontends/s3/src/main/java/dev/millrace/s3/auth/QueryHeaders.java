@@ -19,13 +19,14 @@ public final class QueryHeaders {
 
   private QueryHeaders() {}
 
-  /// Whether this is a header of HTTP, in lower case, that a change takes from its query.
+  /// Returns whether a lowercase name is a standard HTTP header that a write may take from its
+  /// query.
   public static boolean isStandard(String name) {
     return S3Attributes.HEADERS.contains(name) || CHECKS.contains(name);
   }
 
-  /// The request with these parameters among its headers. As at MinIO, a content header that is
-  /// sent replaces that of the URL. Any other must agree with the URL.
+  /// Returns the request with these query parameters added to its headers. As in MinIO, a content
+  /// header in the request overrides the one in the URL. Any other header must agree with the URL.
   public static S3Request merge(S3Request request) {
     if (request.parameters().isEmpty()) {
       return request;
@@ -42,7 +43,8 @@ public final class QueryHeaders {
             add(headers, name, UriCoding.bytesOf(text));
           }
         });
-    // The SDK for JavaScript signs the checksum of an empty body into the URL for any upload.
+    // The JavaScript SDK signs the checksum of an empty body into the URL of every upload, so
+    // ignore that value.
     if (request.parameter(ChecksumAlgorithm.CRC32.header()).equals(Optional.of("AAAAAA=="))) {
       headers.remove(ChecksumAlgorithm.CRC32.header());
     }

@@ -21,12 +21,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.crypto.Mac;
 
-/// Signature Version 2. boto3 and the SDK for JavaScript v2 still presign with it by default.
+/// Verifies Signature Version 2, which boto3 and the JavaScript SDK v2 still use for presigned URLs
+/// by default.
 final class SignatureV2 {
   static final String ACCESS_KEY = "AWSAccessKeyId";
   static final String SCHEME = "AWS ";
 
-  /// These are signed, besides the subresources.
+  /// The query parameters that are signed, in addition to the subresources.
   private static final Pattern SIGNED =
       Pattern.compile(
           "partNumber|versionId|response-(cache-control|expires|content-(disposition|encoding|language|type))");
@@ -35,8 +36,8 @@ final class SignatureV2 {
 
   private SignatureV2() {}
 
-  /// Verifies a presigned URL. That of a bucket can't have parameters which this version leaves
-  /// unsigned, because its holder could change the prefix of a listing.
+  /// Verifies a presigned URL. A URL for a bucket may not have parameters that Version 2 leaves
+  /// unsigned, because its holder could otherwise change the prefix of a listing.
   static void verifyUrl(S3Request request, String secret, long nowMillis) {
     String expires = request.parameter("Expires").orElse("");
     if (!expires.matches("\\d{1,12}") || Long.parseLong(expires) * 1000 <= nowMillis) {
@@ -60,7 +61,7 @@ final class SignatureV2 {
     verifyRequest(request, date, secret, signature);
   }
 
-  /// The time of a request that is signed in its header.
+  /// Returns the time of a request that is signed in its header.
   static long millis(S3Request request) {
     String date = request.header("x-amz-date").or(() -> request.header("date")).orElse("");
     return 1000
@@ -89,8 +90,8 @@ final class SignatureV2 {
     }
   }
 
-  /// The spellings of the resource that clients sign. Each names the bucket, because the host is
-  /// not signed.
+  /// Returns the spellings of the resource that clients may sign. Each includes the bucket, because
+  /// the host isn't signed.
   private static List<String> paths(S3Request request) {
     String bucket = "/" + UriCoding.encode(request.bucket());
     if (request.key().isEmpty()) {
@@ -107,7 +108,7 @@ final class SignatureV2 {
         .parameters()
         .forEach((name, value) -> {
           if (signed(name)) {
-            // Values are signed without encoding, so one could swallow the next parameter.
+            // Values are signed unencoded, so one value could absorb the next parameter.
             if (Stream.of(value.split("&", -1))
                 .skip(1)
                 .anyMatch(it -> signed(it.split("=", 2)[0]))) {
@@ -129,7 +130,7 @@ final class SignatureV2 {
         "Sign a URL with the parameter '" + Text.printable(parameter) + "' with AWS4-HMAC-SHA256");
   }
 
-  /// Verifies the signature of a text whose characters are bytes.
+  /// Verifies the signature of a string in which each character represents one byte.
   static void verify(String text, String secret, String signature) {
     if (!matches(text, secret, signature)) {
       throw S3Error.SIGNATURE_DOES_NOT_MATCH.exception();

@@ -25,16 +25,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/// Finds who has signed a request. A request is anonymous only when it has no trace of a signature.
-/// Thread-safe.
+/// Authenticates requests by verifying their signatures. A request counts as anonymous only if it
+/// has no trace of a signature. Thread-safe.
 public final class Signatures {
   static final String SIGNATURE = "X-Amz-Signature";
   public static final String SESSION_TOKEN = "x-amz-security-token";
   static final String CONTENT_SHA256 = "x-amz-content-sha256";
   static final String UNSIGNED_PAYLOAD = "UNSIGNED-PAYLOAD";
 
-  /// curl before 8.0 signs this for a file that it uploads, and sends no header with a hash. The
-  /// body then counts as unsigned.
+  /// The hash of an empty body. When uploading a file, curl before 8.0 signs this hash and sends no
+  /// hash header. The body then counts as unsigned.
   private static final String HASH_OF_NOTHING = SigningKey.sha256("");
 
   private static final Duration MAX_SKEW = Duration.ofMinutes(15);
@@ -53,7 +53,7 @@ public final class Signatures {
           .withZone(ZoneOffset.UTC)
           .withResolverStyle(ResolverStyle.STRICT);
 
-  /// What a request says about its signature.
+  /// The signature details that a request states, before they are verified.
   private record Claim(
       Signer.Kind kind,
       Credential credential,
@@ -62,7 +62,7 @@ public final class Signatures {
       String payloadHash,
       String signature) {}
 
-  /// All that a [SigningKey] depends on.
+  /// The inputs from which a [SigningKey] is derived, used as its cache key.
   private record Derivation(String secret, String scope) {}
 
   private final S3Access access;
@@ -75,10 +75,10 @@ public final class Signatures {
     this.clock = clock;
   }
 
-  /// Verifies the signature in the header or the query of a request. The caller must still ask
-  /// [Signer#requireSigned] about the headers that it obeys.
+  /// Verifies the signature in a request's header or query. The caller must still check the headers
+  /// that it uses with [Signer#requireSigned].
   ///
-  /// @param address of the client's machine
+  /// @param address the client's address
   public Signer verify(S3Request request, String address) {
     Optional<String> header = request.header("authorization");
     boolean query = !Collections.disjoint(QUERY_PARAMETERS, request.parameters().keySet());
@@ -126,8 +126,8 @@ public final class Signatures {
     }
   }
 
-  /// Verifies the signature of a request to STS, which covers its body without a header that says
-  /// so.
+  /// Verifies the signature of an STS request, which covers the body although no header states its
+  /// hash.
   public Signer verifySts(S3Request request, byte[] body, String address) {
     String hash = Text.hex(Hasher.digest("SHA-256").finish(body));
     Signer signer =
@@ -166,9 +166,9 @@ public final class Signatures {
     throw S3Error.SIGNATURE_DOES_NOT_MATCH.exception();
   }
 
-  /// Verifies the signature of a form's policy. A form without any of these fields is anonymous.
+  /// Verifies the signature of a form's policy. A form without any signature fields is anonymous.
   ///
-  /// @param fields by their names in lower case
+  /// @param fields the form's fields, by lowercase name
   public Signer verifyForm(Map<String, String> fields, String address) {
     if (Collections.disjoint(
         fields.keySet(),
@@ -287,13 +287,15 @@ public final class Signatures {
         field.apply(SIGNATURE));
   }
 
-  /// The `x-amz-` headers that the signature covers neither by their names nor in the query.
+  /// Returns the `x-amz-` headers that are neither listed as signed nor included in the signed
+  /// query.
   private static List<String> unsignedHeaders(S3Request request, Claim claim) {
     List<String> signed = List.of(claim.signedHeaders.split(";", -1));
     if (!signed.contains("host")) {
       throw S3Error.ACCESS_DENIED.exception("The header host must be signed");
     }
-    // The payload's hash is a part of the signed text anyway, or only adds a check.
+    // The payload hash is exempt: it is either part of the signed text anyway, or only adds a
+    // check.
     return request.headers().keySet().stream()
         .filter(name ->
             name.startsWith("x-amz-") && !signed.contains(name) && !name.equals(CONTENT_SHA256))

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Who has sent a request, and how that is known.
+/// The authenticated sender of a request, and how the request was signed.
 public final class Signer {
   /// Where the signature is.
   public enum Kind {
@@ -57,13 +57,13 @@ public final class Signer {
     return key.caller();
   }
 
-  /// The secret of the key, with which the clients of MinIO encrypt some bodies.
+  /// Returns the access key's secret, which MinIO clients use to encrypt some bodies.
   public String secret() {
     return key.secret();
   }
 
-  /// The caller with the rights that its key has at present. A later key with the same id does not
-  /// count.
+  /// Looks up the caller again, with the permissions that its key has now. A later key with the
+  /// same id isn't accepted.
   public Caller present(S3Access access) {
     S3Access.Key present = access.key(caller().credential(), caller().address());
     if (!present.secret().equals(key.secret())) {
@@ -80,11 +80,12 @@ public final class Signer {
     }
   }
 
-  /// Refuses a request that still has an `x-amz-` header which was not signed. Otherwise the holder
-  /// of a presigned URL could add a header that turns the upload into a copy.
+  /// Rejects a request that still has an unsigned `x-amz-` header. Otherwise the holder of a
+  /// presigned URL could add a header that turns the upload into a copy.
   ///
-  /// @param ignored whether a header has no effect
-  /// @return the request without its unsigned headers, so that they meet no condition of a policy
+  /// @param ignored tests whether a header has no effect
+  /// @return the request without its unsigned headers, so that they can't satisfy a policy
+  ///   condition
   public S3Request requireSigned(S3Request request, Predicate<String> ignored) {
     if (unsignedHeaders.isEmpty()) {
       return request;

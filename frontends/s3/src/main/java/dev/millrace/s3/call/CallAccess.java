@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/// The part of [S3Access] that a handler may use. The policy, ACL and CORS rules are those of the
-/// request's bucket, and only the part that its permitted action names can be changed.
+/// The part of [S3Access] that a handler may use. It exposes only the policy, ACL and CORS rules of
+/// the request's bucket, and allows changes only to the part that the permitted action covers.
 public final class CallAccess {
   private final S3Access access;
   private final S3Call call;
@@ -24,13 +24,13 @@ public final class CallAccess {
     this.call = call;
   }
 
-  /// The buckets on which the caller has a right.
+  /// Returns the buckets on which the caller has any permission.
   public List<Bucket> buckets() {
     return access.buckets(
         call.caller(), call.conditionKeys(S3Action.LIST_ALL_MY_BUCKETS, Optional.empty())::values);
   }
 
-  /// Makes the caller the owner of the bucket that the request has made.
+  /// Makes the caller the owner of the bucket that this request created.
   public void own(Bucket bucket, Acl acl) {
     if (call.permittedAction() != S3Action.CREATE_BUCKET || !bucket.name().equals(call.bucket())) {
       throw S3Error.ACCESS_DENIED.exception();
@@ -43,8 +43,8 @@ public final class CallAccess {
     return access.owns(call.caller(), call.bucket());
   }
 
-  /// The rules of the request's bucket. Any permitted action may read them, because many answers
-  /// name the bucket's owner.
+  /// Returns the access rules of the request's bucket. Any permitted action may read them, because
+  /// many responses name the bucket's owner.
   public BucketAccess rules() {
     var _ = call.permittedAction();
     return access.access(call.bucket());
@@ -98,7 +98,8 @@ public final class CallAccess {
     return access.events();
   }
 
-  /// Tells which keys under the request's prefix a listing would show.
+  /// Returns a predicate for the keys under the request's prefix that a listing would show to the
+  /// caller.
   public Predicate<String> listedKeys() {
     return access.listedKeys(
         call.caller(),
@@ -115,7 +116,7 @@ public final class CallAccess {
     return access.ignoresAcls(call.caller(), call.bucket());
   }
 
-  /// Whether the policy of the request's bucket binds only anonymous callers, as at MinIO.
+  /// Returns whether the bucket's policy applies only to anonymous callers, as in MinIO.
   public boolean hasMinioDialect() {
     return access.hasMinioDialect(call.bucket());
   }
@@ -136,13 +137,13 @@ public final class CallAccess {
     return access.policy(call.bucket(), json);
   }
 
-  /// The account with this name. An anonymous caller must not learn which accounts exist, and finds
-  /// none.
+  /// Looks up an account by name. An anonymous caller finds none, because it must not learn which
+  /// accounts exist.
   public Optional<Acl.Grantee> account(String name) {
     return call.caller().signedIn() ? access.account(name) : Optional.empty();
   }
 
-  /// Forgets what is known of buckets, after one was removed.
+  /// Clears the cached bucket information after a bucket has been removed.
   public void changed() {
     access.changed();
   }

@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// What the conditions of a bucket policy can know of a request. A key has a value only for the
-/// actions that obey it. Otherwise a client could meet a condition by adding a parameter.
+/// Supplies the values of a request for the condition keys in a bucket policy. A key has a value
+/// only for the actions that actually use it. Otherwise a client could satisfy a condition just by
+/// adding a parameter.
 record ConditionKeys(
     Exchange exchange,
     S3Request request,

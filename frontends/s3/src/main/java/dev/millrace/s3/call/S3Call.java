@@ -32,22 +32,24 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// One authenticated request, for its handler. The guard has allowed the operation's action on the
-/// request's bucket and key. A handler that does more must ask with [#permit] or [#copySource]
-/// first, because [#millrace] refuses everything else. Not thread-safe. See decision 63.
+/// One authenticated request, as its handler sees it. The guard has already allowed the operation's
+/// action on the request's bucket and key. A handler that needs anything more must first call
+/// [#permit] or [#copySource], because [#millrace] rejects everything else. Not thread-safe. See
+/// decision 63.
 public final class S3Call {
-  /// This limit is enough for 10,000 parts, and for 1,000 keys of the greatest length.
+  /// The size limit for XML bodies, which is enough for 10,000 parts or 1,000 keys of the maximum
+  /// length.
   private static final int XML_BYTES = 4 << 20;
 
-  /// This limit holds for a caller without an account whom the guard has not allowed anything yet.
-  /// Anyone can fill all connections with such requests.
+  /// The size limit for an anonymous caller whom the guard hasn't allowed anything yet. Anyone
+  /// could fill all connections with such requests.
   private static final int ANONYMOUS_XML_BYTES = 64 << 10;
 
   private static final byte[] EMPTY = {};
 
-  /// The object that a copy reads.
+  /// The source object of a copy request.
   ///
-  /// @param version as the request names it, which may be `null`
+  /// @param version the version as the request spells it, which may be the string `null`
   public record CopySource(BucketName bucket, ObjectKey key, Optional<String> version) {}
 
   private final Exchange exchange;
@@ -59,14 +61,14 @@ public final class S3Call {
   private final Clock clock;
   private Caller caller;
 
-  /// The request as the conditions of policies see it.
+  /// The request as policy conditions see it.
   private S3Request judged;
 
   private @Nullable Millrace permitted;
   private Optional<S3Action> action = Optional.empty();
   private Optional<Function<Map<String, String>, Response>> ownAnswer = Optional.empty();
 
-  /// @param answerHeaders go with any answer, also with that of a failure
+  /// @param answerHeaders the headers to send with any response, including an error
   public S3Call(
       Exchange exchange,
       S3Request request,
@@ -86,12 +88,13 @@ public final class S3Call {
     this.answerHeaders = answerHeaders;
   }
 
-  /// The time of this node, which the other members may correct.
+  /// Returns this node's time, which other cluster members may correct.
   public long nowMillis() {
     return clock.currentMillis();
   }
 
-  /// Reads the id of a version, which may be `null`, or the id that it had before its import.
+  /// Parses a version id, which may also be the string `null`, or the id that an imported version
+  /// had at its source.
   public static VersionId versionId(String text) {
     return text.equals("null")
         ? VersionId.NULL
@@ -127,7 +130,8 @@ public final class S3Call {
     return request.parameter(name);
   }
 
-  /// Whether a secret may come with the request: it came by HTTPS, or from this machine.
+  /// Returns whether the request may carry a secret, because it arrived over HTTPS or from this
+  /// machine.
   public boolean confidential() {
     return exchange.confidential();
   }
@@ -147,22 +151,23 @@ public final class S3Call {
     return XmlElement.parse(bytes(known ? XML_BYTES : ANONYMOUS_XML_BYTES), root);
   }
 
-  /// The whole body, after which the guard decides again. See [Payload#bytes].
+  /// Reads the whole body, and then checks the permissions again. See [Payload#bytes].
   public byte[] bytes(int limitBytes) {
     byte[] bytes = body.bytes(limitBytes);
     confirm();
     return bytes;
   }
 
-  /// Shows policies the value that takes effect, where that does not come from this header.
+  /// Overrides a header's value for policy conditions, for cases where the effective value comes
+  /// from somewhere else.
   public void judgeBy(String header, Optional<String> value) {
     Map<String, String> headers = new HashMap<>(judged.headers());
     headers.compute(header, (_, _) -> value.orElse(null));
     judged = judged.with(headers);
   }
 
-  /// Asks the guard again, with the present rights of the access key. A client can hold a body back
-  /// until its key is revoked, or until another user has a bucket of this name.
+  /// Checks the permissions again, as the access key has them now. A client could otherwise delay
+  /// its body until its key has been revoked, or until another user has a bucket with this name.
   public void confirm() {
     if (caller.signedIn()) {
       caller = signer.present(access);
@@ -170,8 +175,8 @@ public final class S3Call {
     action.ifPresent(this::begin);
   }
 
-  /// Asks the guard again, and drops the earlier permits, which a request without an end would pile
-  /// up.
+  /// Checks the permissions again and discards the earlier permits, which would otherwise
+  /// accumulate during a long-lived request.
   public void confirmAlone() {
     permitted = null;
     confirm();
@@ -187,13 +192,13 @@ public final class S3Call {
     this.action = Optional.of(action);
   }
 
-  /// The action that [#begin] has got permitted. AccessDenied when there is none.
+  /// Returns the action that [#begin] had permitted, or fails with `AccessDenied` if there is none.
   S3Action permittedAction() {
     return action.orElseThrow(S3Error.ACCESS_DENIED::exception);
   }
 
-  /// Millrace for all that the guard has permitted this request so far. It does not include what is
-  /// permitted later.
+  /// Returns a view of the store that allows exactly what the guard has permitted for this request
+  /// so far. Later permits don't extend the returned view.
   public Millrace millrace() {
     if (permitted == null) {
       throw S3Error.ACCESS_DENIED.exception();
@@ -205,29 +210,30 @@ public final class S3Call {
     return millrace().files();
   }
 
-  /// Asks the guard for a further action.
+  /// Asks the guard to permit an additional action.
   ///
-  /// @param version as the request names it. With one, the action is [S3Action#onVersion]
+  /// @param version the version as the request spells it. If present, the action becomes
+  ///   [S3Action#onVersion]
   /// @throws MillraceException ACCESS_DENIED, NO_SUCH_BUCKET
   public void permit(S3Action action, BucketName bucket, String key, Optional<String> version) {
     permit(action, bucket, key, version, Optional.empty());
   }
 
-  /// Asks as [#permit] does, in the request's bucket, for an action that the request can do
-  /// without.
+  /// Like [#permit] for the request's bucket, but returns false instead of failing. Use it for
+  /// optional actions.
   public boolean may(S3Action action, String key, Optional<String> version) {
     return Failures.tolerating(
         ErrorCode.ACCESS_DENIED, () -> permit(action, bucket(), key, version));
   }
 
-  /// Asks the guard again, about the version that was read. The key may have got a version with
-  /// another ACL or other tags since the guard looked.
+  /// Checks the permissions again for the version that was actually read. Since the first check,
+  /// the key may have received a version with a different ACL or tags.
   public void confirm(ObjectDetails found) {
     permit(
         action.orElseThrow(), bucket(), key().value(), parameter("versionId"), Optional.of(found));
   }
 
-  /// Asks the guard again, about the version that was read as the source of a copy.
+  /// Checks the permissions again for the version that was read as the source of a copy.
   public void confirm(CopySource source, ObjectDetails found) {
     permit(
         S3Action.GET_OBJECT, source.bucket, source.key.value(), source.version, Optional.of(found));
@@ -258,7 +264,7 @@ public final class S3Call {
             : access.permit(caller, attempt, permitted);
   }
 
-  /// The object in `x-amz-copy-source`, once the guard has allowed the caller to read it.
+  /// Returns the object in `x-amz-copy-source`, after checking that the caller may read it.
   public CopySource copySource() {
     String text = header("x-amz-copy-source").orElse("");
     String[] parts = UriCoding.textOf(text).split("\\?versionId=", 2);
@@ -277,12 +283,12 @@ public final class S3Call {
     return source;
   }
 
-  /// Adds a header to the answer, also to that of a failure.
+  /// Adds a header to the response, even if that is an error.
   public void answerHeader(String name, String value) {
     answerHeaders.put(name, value);
   }
 
-  /// Answers without a body.
+  /// Sends a response without a body.
   public void answer(int status) {
     exchange.respond(
         ownAnswer
@@ -290,12 +296,12 @@ public final class S3Call {
             .orElseGet(() -> new Response(status, answerHeaders, EMPTY)));
   }
 
-  /// Replaces the handler's answer without a body by one that is made from its headers.
+  /// Replaces the handler's bodiless response with one built from its headers.
   public void answerWith(Function<Map<String, String>, Response> answer) {
     ownAnswer = Optional.of(answer);
   }
 
-  /// Answers with status 200.
+  /// Sends an XML document with status 200.
   public void answer(XmlWriter document) {
     answer(200, XmlWriter.MEDIA_TYPE, document.bytes());
   }
@@ -305,18 +311,18 @@ public final class S3Call {
     exchange.respond(new Response(status, answerHeaders, bytes));
   }
 
-  /// Answers with status 200 and a body of unknown length.
+  /// Sends a response with status 200 and a body of unknown length.
   public void stream(String mediaType, BodyWriter writer) {
     answerHeader("Content-Type", mediaType);
     exchange.respond(200, answerHeaders, OptionalLong.empty(), writer);
   }
 
-  /// Answers with the bytes of an object. For `HEAD`, `writer` is not called.
+  /// Sends an object's content. For `HEAD`, `writer` isn't called.
   ///
-  /// A browser sends the cookies of the console to this port too. So none of the object's scripts
-  /// run.
+  /// Browsers send the console's cookies to this port too, so the response's headers prevent any
+  /// scripts in the object from running.
   ///
-  /// @param headers are left out when the answer becomes that of a failure
+  /// @param headers the object's headers, which are omitted if the response turns into an error
   public void answer(int status, Map<String, String> headers, long length, BodyWriter writer) {
 
     Map<String, String> all = new HashMap<>(answerHeaders);

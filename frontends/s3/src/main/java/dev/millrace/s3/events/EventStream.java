@@ -11,10 +11,10 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// Answers MinIO's ListenBucketNotification: a line of JSON for each event, without an end. A
-/// failure breaks the connection, so the client reports it.
+/// Implements MinIO's `ListenBucketNotification`, an endless response with one line of JSON per
+/// event. A failure breaks the connection, so that the client reports it.
 public final class EventStream {
-  /// This message keeps the connection open, and finds out that the client has gone.
+  /// An empty message that keeps the connection open, and detects that the client has gone.
   private static final String PING = "{\"Records\":[]}\n";
 
   private static final int POLLS_PER_PING = 10;
@@ -43,7 +43,8 @@ public final class EventStream {
       }
       body.flush();
       List<BucketEvents.Message> messages = watch.poll();
-      // The rights are read after the events, so that none that follows a revocation is shown.
+      // Check the permissions after reading the events, so that no event that follows a revocation
+      // is shown.
       call.confirmAlone();
       Predicate<String> listed = call.access().listedKeys();
       for (BucketEvents.Message message : messages) {

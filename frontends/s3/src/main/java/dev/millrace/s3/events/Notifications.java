@@ -89,8 +89,8 @@ public final class Notifications {
         filter(events, rules.getOrDefault("prefix", ""), rules.getOrDefault("suffix", "")));
   }
 
-  /// Refuses events that are never sent. Those that `mc` asks for by default may stand beside
-  /// others.
+  /// Builds an event filter, and rejects event types that are never sent. The types that `mc`
+  /// requests by default are tolerated alongside supported ones.
   static EventFilter filter(List<String> events, String prefix, String suffix) {
     if (events.stream().noneMatch(EventFilter::isSent)
         || !events.stream()

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Reads the parts of `multipart/form-data` (RFC 7578), one after the other. As a stream it gives
-/// the content of the present part. Not thread-safe.
+/// Reads the parts of a `multipart/form-data` body (RFC 7578) in order. Used as a stream, it
+/// returns the content of the current part. Not thread-safe.
 final class FormParts extends BlockInput {
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int HEAD_BYTES = 4 << 10;
@@ -45,7 +45,8 @@ final class FormParts extends BlockInput {
     buffer[end++] = '\n';
   }
 
-  /// Goes to the next part, after the present one was read to its end. Absent after the last.
+  /// Advances to the next part, once the current one has been read to its end. Returns empty after
+  /// the last part.
   Optional<Head> next() throws IOException {
     if (read() >= 0) {
       throw S3Error.MALFORMED_POST_REQUEST.exception();

@@ -18,18 +18,19 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// The sizes that the policy of a form allows its file.
+/// Checks a form against its signed policy, and holds the range of file sizes that the policy
+/// allows.
 record FormPolicy(long leastBytes, long mostBytes) {
   static final FormPolicy NONE = new FormPolicy(0, Long.MAX_VALUE);
 
-  /// Every other field needs a condition.
+  /// The fields that need no condition in the policy. Every other field needs one.
   private static final Pattern FREE =
       Pattern.compile(
           "policy|signature|awsaccesskeyid|x-amz-signature|x-ignore-.*|x-amz-checksum-.*");
 
-  /// Checks the fields of a form against its policy.
+  /// Checks a form's fields against its policy.
   ///
-  /// @param fields by their names in lower case, with the request's own `bucket`
+  /// @param fields the fields by lowercase name, including the request's own `bucket`
   static FormPolicy check(String base64, Map<String, String> fields, long nowMillis) {
     JsonNode policy;
     Instant expiration;
@@ -96,7 +97,7 @@ record FormPolicy(long leastBytes, long mostBytes) {
     return name;
   }
 
-  /// The file, which fails before its end when it has another size.
+  /// Wraps the file in a stream that fails before its end if the size is outside the allowed range.
   InputStream limit(InputStream file) {
     return new BlockInput() {
       private long position;

@@ -25,9 +25,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// An upload from a form, read as far as its file. It becomes a PutObject with the same checks.
+/// An upload from an HTML form, parsed up to the start of its file. It is converted to a
+/// `PutObject` request, and goes through the same checks.
 public final class FormUpload {
-  /// The fields before the file may have this size together.
+  /// The limit for the total size of the fields before the file.
   private static final int FIELDS_BYTES = 20 << 10;
 
   private static final Pattern HEADER =
@@ -108,7 +109,8 @@ public final class FormUpload {
         "The fields before the file may have " + FIELDS_BYTES + " bytes");
   }
 
-  /// The headers of the POST itself are not signed, so they do not describe the object.
+  /// Builds the object's headers from the form's fields. The POST request's own headers aren't
+  /// signed, so they aren't used to describe the object.
   private static Map<String, String> headers(S3Request post, Map<String, String> fields) {
     Map<String, String> headers = new HashMap<>();
     Stream.of("referer", "user-agent")
@@ -140,7 +142,7 @@ public final class FormUpload {
     return signer;
   }
 
-  /// The PutObject that the form means.
+  /// Returns the equivalent `PutObject` request.
   public S3Request request() {
     return request;
   }
@@ -149,10 +151,10 @@ public final class FormUpload {
     return file;
   }
 
-  /// The answer that the form asks for, after the object is stored.
+  /// Builds the response that the form asks for, after the object has been stored.
   ///
-  /// @param bucketUrl to which the form was sent
-  /// @param headers of the answer to the PutObject
+  /// @param bucketUrl the URL to which the form was sent
+  /// @param headers the headers of the `PutObject` response
   public Response answer(String bucketUrl, Map<String, String> headers) {
     String etag = headers.getOrDefault("ETag", "");
     String redirect =

@@ -18,7 +18,7 @@ import dev.millrace.s3client.protocol.XmlWriter;
 import java.util.List;
 import java.util.Optional;
 
-/// Makes, lists, configures and removes buckets.
+/// Creates, lists, configures and deletes buckets.
 public final class Buckets {
   private static final String REGION = "us-east-1";
 
@@ -56,8 +56,9 @@ public final class Buckets {
     call.answer(xml);
   }
 
-  /// As in the first region of AWS, making one's own bucket again succeeds and changes nothing. It
-  /// fails when the request asks for a lock, tags or grants.
+  /// Creates a bucket. As in AWS's `us-east-1` region, creating a bucket that the caller already
+  /// owns succeeds and changes nothing. In that case, the request fails if it asks for object lock,
+  /// tags or grants.
   public static void create(S3Call call) {
     if (call.bucket().value().matches("(\\d+\\.){3}\\d+")) {
       throw S3Error.INVALID_BUCKET_NAME.exception("The name of a bucket can't be an IP address");
@@ -111,7 +112,7 @@ public final class Buckets {
     call.answer(200);
   }
 
-  /// There are no regions. An empty answer means `us-east-1`.
+  /// Returns an empty location, which means `us-east-1`. Millrace has no regions.
   public static void location(S3Call call) {
     var _ = call.files().objects().bucket(call.bucket());
     call.answer(new XmlWriter("LocationConstraint"));

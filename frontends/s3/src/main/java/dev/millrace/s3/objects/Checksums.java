@@ -29,7 +29,7 @@ final class Checksums {
   private static final String COMPOSITE = "COMPOSITE";
   private static final String FULL = "FULL_OBJECT";
 
-  /// The reflected polynomials of the algorithms whose values can be joined.
+  /// The reflected polynomials of the CRC algorithms, whose values can be combined.
   private static final Map<ChecksumAlgorithm, Long> POLYNOMIALS =
       Map.of(
           ChecksumAlgorithm.CRC32,
@@ -58,7 +58,7 @@ final class Checksums {
     checksum.ifPresent(it -> xml.add("Checksum" + it.algorithm(), it.value()));
   }
 
-  /// The kind of checksum that a new upload asks for, as one without digits.
+  /// Returns the kind of checksum that a new upload asks for, as a checksum without a value.
   static Optional<Checksum> ofUpload(S3Call call) {
     Optional<ChecksumAlgorithm> named = call.header(ALGORITHM).map(ChecksumAlgorithm::named);
     if (named.isEmpty() && call.header(TYPE).isPresent()) {
@@ -111,7 +111,8 @@ final class Checksums {
         Base64.getEncoder().encodeToString(whole) + (kind.composite() ? "-" + parts.size() : ""));
   }
 
-  /// Multiplies a CRC by x to the power of the bits that follow it, by repeated squaring.
+  /// Multiplies a CRC by x to the power of the number of bits that follow it, using repeated
+  /// squaring.
   private static long shift(ChecksumAlgorithm algorithm, long crc, long followingBytes) {
     long polynomial = Objects.requireNonNull(POLYNOMIALS.get(algorithm));
     long one = 1L << (Byte.SIZE * algorithm.sizeBytes() - 1);
@@ -136,7 +137,7 @@ final class Checksums {
     return product;
   }
 
-  /// A body from stored bytes, whose checksum is computed on the way.
+  /// Wraps stored bytes as an upload body, computing the checksum as they are read.
   static ObjectStore.Body body(
       InputStream bytes, long lengthBytes, Optional<ChecksumAlgorithm> algorithm) {
     Optional<Hasher> hasher = algorithm.map(ChecksumAlgorithm::hasher);

@@ -12,11 +12,13 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// The conditions of requests (RFC 9110 section 13). Those of changes go to the catalog.
+/// Handles conditional requests (RFC 9110 section 13). The conditions of writes and deletes are
+/// evaluated by the catalog.
 final class Conditions {
   private Conditions() {}
 
-  /// A condition with an ETag tells what is stored, so the caller must be allowed to read that.
+  /// Reads a write's condition. A condition with an ETag reveals what is stored, so the caller
+  /// needs read permission too.
   static ObjectCondition ofWrite(S3Call call) {
     if (call.header("if-match").isPresent()
         || !call.header("if-none-match").orElse(ObjectCondition.ANY).equals(ObjectCondition.ANY)) {
@@ -29,8 +31,8 @@ final class Conditions {
         Optional.empty());
   }
 
-  /// Checks the condition of a request that begins an upload, where MinIO's clients send it. Only a
-  /// condition of the completion is decided in the commit.
+  /// Checks the condition of a request that starts a multipart upload, which is where MinIO clients
+  /// send it. Only a condition on the completion request is evaluated in the commit.
   static void checkAtStart(S3Call call) {
     Optional<String> match = call.header("if-match");
     Optional<String> noneMatch = call.header("if-none-match");
@@ -54,7 +56,7 @@ final class Conditions {
         call.header("x-amz-if-match-last-modified-time").map(Conditions::seconds));
   }
 
-  /// A delete needs the right to read too, when its condition tells more than that the key exists.
+  /// Requires read permission for a delete whose condition reveals more than that the key exists.
   static void permitDelete(
       S3Call call, String key, Optional<String> version, ObjectCondition condition) {
     if (condition.revealsContent()) {
@@ -86,8 +88,8 @@ final class Conditions {
 
   /// Checks the conditions of a read.
   ///
-  /// @param prefix of the names of their headers
-  /// @return false when the client has this version
+  /// @param prefix the prefix of the condition headers' names
+  /// @return false if the client already has this version
   static boolean wanted(S3Call call, String prefix, ObjectInfo version) {
     boolean failed =
         call.header(prefix + "if-match")

@@ -19,7 +19,7 @@ import java.util.stream.Gatherers;
 
 /// Deletes objects and versions.
 public final class Deletes {
-  /// At MinIO, a delete with this header also removes all versions, and all keys below the object.
+  /// In MinIO, a delete with this header also removes all versions, and all keys below the object.
   public static final String FORCE = "x-minio-force-delete";
 
   private static final int MAX_KEYS = 1000;
@@ -55,10 +55,10 @@ public final class Deletes {
     };
   }
 
-  /// What became of one entry of DeleteObjects.
+  /// The outcome of one entry in a `DeleteObjects` request.
   private record Outcome(Optional<String> marker, Optional<S3Exception> failure) {}
 
-  /// The guard decides for each key.
+  /// Handles `DeleteObjects`. Permissions are checked separately for each key.
   public static void many(S3Call call) {
     XmlElement request = call.xml("Delete").only("Object", "Quiet");
     List<XmlElement> objects = request.all("Object");
@@ -93,7 +93,8 @@ public final class Deletes {
     return object.text("VersionId").filter(id -> !id.isEmpty());
   }
 
-  /// Does all that needs the call, which belongs to this thread.
+  /// Checks one entry, and returns the delete to run on another thread. Everything that uses the
+  /// call happens here, because the call isn't thread-safe.
   private static Supplier<Outcome> prepare(S3Call call, XmlElement object) {
     String name =
         object.only("Key", "VersionId", "ETag", "Size", "LastModifiedTime").required("Key").text();

@@ -17,7 +17,7 @@ public final class Encryptions {
   static final String KEY_NAME = HEADER + "-aws-kms-key-id";
   static final String BUCKET_KEY = HEADER + "-bucket-key-enabled";
 
-  /// The three headers with a customer's key begin with this.
+  /// The common prefix of the three headers for a customer-provided key (SSE-C).
   public static final String CUSTOMER = HEADER + "-customer-";
 
   static final String SOURCE_CUSTOMER = "x-amz-copy-source-server-side-encryption-customer-";
@@ -29,7 +29,7 @@ public final class Encryptions {
 
   private Encryptions() {}
 
-  /// What a request that stores a version asks for, apart from a customer's key.
+  /// Returns the encryption that a write asks for, apart from a customer-provided key.
   static Encryption of(S3Call call) {
     Optional<String> algorithm = call.header(HEADER);
     if (algorithm.isPresent() && call.header(CUSTOMER + "algorithm").isPresent()) {
@@ -52,7 +52,7 @@ public final class Encryptions {
         "The encryption must be AES256, or aws:kms with or without a key id");
   }
 
-  /// The key in the three headers with this prefix.
+  /// Reads a customer-provided key from the three headers with this prefix.
   static Optional<Bytes> customerKey(S3Call call, String prefix) {
     Optional<String> algorithm = call.header(prefix + "algorithm");
     Optional<String> text = call.header(prefix + "key");
@@ -80,7 +80,8 @@ public final class Encryptions {
     return Optional.of(Bytes.copyOf(key));
   }
 
-  /// Reads the customer's key for stored bytes, and fails unless they open with it.
+  /// Reads the customer-provided key for a stored object, and fails unless it is the one that
+  /// decrypts the object.
   static Optional<Bytes> keyFor(S3Call call, String prefix, Encryption stored) {
     Optional<Bytes> key = customerKey(call, prefix);
     if (!stored.opensWith(key)) {

@@ -22,7 +22,7 @@ public final class Lifecycles {
 
   private Lifecycles() {}
 
-  /// Says when a current version will expire.
+  /// Adds the `x-amz-expiration` header, which says when a current version will expire.
   static void announce(S3Call call, ObjectInfo version) {
     announce(call, version, call.millrace().bucketRules().recentLifecycle(version.bucket()));
   }

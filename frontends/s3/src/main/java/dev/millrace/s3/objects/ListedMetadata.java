@@ -13,17 +13,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// MinIO's `metadata=true`, which adds metadata and tags to a listing. `mc find` and `mc mirror`
-/// rely on it. Each entry costs one look-up.
+/// Implements MinIO's `metadata=true` parameter, which adds metadata and tags to a listing. `mc
+/// find` and `mc mirror` rely on it. Each entry costs one lookup.
 final class ListedMetadata {
-  /// Names become elements, so others are left out.
+  /// Metadata names become XML element names, so names that don't match this pattern are omitted.
   private static final Pattern XML_NAME = Pattern.compile("[-._0-9A-Za-z]+");
 
   private static final Pattern INITIAL = Pattern.compile("(?<=^|-)[a-z]");
 
   private ListedMetadata() {}
 
-  /// Adds what the caller may read of an entry, unless it was replaced since the listing.
+  /// Adds the metadata and tags of an entry that the caller may read, unless the entry has been
+  /// replaced since the listing.
   static void add(S3Call call, Listed entry, XmlWriter xml) {
     String key = entry.key().value();
     Optional<String> version =

@@ -20,9 +20,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Lists the objects, versions and uploads of a bucket. One instance answers one request.
+/// Lists the objects, versions and uploads of a bucket. Each instance serves one request.
 public final class Listings {
-  /// No key has a later character.
+  /// The character that sorts after every other character in a key.
   private static final String LAST = Character.toString(Character.MAX_CODE_POINT);
 
   /// The ETag of a lost version. It has the form of an MD5, so that clients compare it.
@@ -79,8 +79,7 @@ public final class Listings {
   public static void objects(S3Call call) {
     var listing = new Listings(call, "ListBucketResult", "max-keys");
     ListPage page = listing.page(false, listing.given("marker"), Optional.empty());
-    // Clients do not decode the prefix of this first form of the listing, so AWS does not encode
-    // it.
+    // Clients don't decode the prefix in a version 1 listing, so AWS doesn't encode it.
     listing
         .xml
         .add("Prefix", listing.prefix)
@@ -141,8 +140,9 @@ public final class Listings {
     listing.answer(page, true, true);
   }
 
-  /// A lost version must not look equal to its original, or a client would skip that file or delete
-  /// it. So it gets another ETag, and one byte more.
+  /// Writes the entries and sends the response. A lost version gets a different ETag and a size
+  /// that is one byte larger. If it looked equal to its original, a client would skip that file or
+  /// delete it.
   private void answer(ListPage page, boolean versions, boolean owner) {
     List<ObjectRef> stored =
         page.entries().stream()

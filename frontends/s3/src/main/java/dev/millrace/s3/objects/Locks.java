@@ -13,7 +13,7 @@ import dev.millrace.s3client.settings.LockXml;
 import java.util.Map;
 import java.util.Optional;
 
-/// Object lock. The catalog decides what a lock allows.
+/// The handlers for object lock. The catalog enforces what a lock allows.
 public final class Locks {
   public static final String BYPASS = "x-amz-bypass-governance-retention";
 
@@ -23,7 +23,7 @@ public final class Locks {
 
   private Locks() {}
 
-  /// The lock of the version that a request stores.
+  /// Returns the lock that a request specifies for the version that it stores.
   public static ObjectLock of(S3Call call) {
     if (call.header(MODE).isPresent() != call.header(UNTIL).isPresent()) {
       throw S3Error.INVALID_ARGUMENT.exception(
@@ -77,7 +77,7 @@ public final class Locks {
         && call.may(S3Action.BYPASS_GOVERNANCE_RETENTION, key, Optional.empty());
   }
 
-  /// Refuses a completion that asks for a lock which its upload did not begin with.
+  /// Rejects a completion request that asks for a lock that the upload wasn't started with.
   static void requireSame(S3Call call, ObjectLock begun) {
     ObjectLock asked = of(call);
     if ((asked.legalHold() && !begun.legalHold())
@@ -87,7 +87,7 @@ public final class Locks {
     }
   }
 
-  /// Adds the headers of a lock, as far as the caller may know it.
+  /// Adds the response headers for the parts of a lock that the caller may read.
   static void describe(S3Call call, ObjectLock lock, Map<String, String> headers) {
     if (lock.retention().isPresent()
         && call.may(S3Action.GET_OBJECT_RETENTION, call.key().value(), Optional.empty())) {

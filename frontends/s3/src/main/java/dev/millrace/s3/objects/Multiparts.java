@@ -35,7 +35,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Multipart uploads.
+/// The handlers for multipart uploads.
 public final class Multiparts {
   /// Each part but the last must have at least this size.
   private static final long MIN_PART_BYTES = 5 * ByteUnits.MIB;
@@ -79,7 +79,8 @@ public final class Multiparts {
         .orElseThrow(S3Error.NO_SUCH_UPLOAD::exception);
   }
 
-  /// Works on the upload that a request names. It can end at any time.
+  /// Runs `work` on the upload that a request names. The upload can end at any time, in which case
+  /// `ended` may supply the result.
   private static <T> T with(
       S3Call call, Function<MultipartUpload, T> work, Supplier<Optional<T>> ended) {
     try {
@@ -125,7 +126,7 @@ public final class Multiparts {
     call.answer(200);
   }
 
-  /// The bytes are written again, because an upload has a data key of its own.
+  /// Copies data into a part. The bytes are rewritten, because each upload has its own data key.
   public static void copyPart(S3Call call) {
     int number = Parameters.partNumber(call.parameter("partNumber").orElse(""));
     Source source = Source.of(call);
@@ -184,14 +185,15 @@ public final class Multiparts {
     call.answer(xml.add("ChecksumType", stored.details().checksum().map(Checksums::type)));
   }
 
-  /// As at AWS, a customer's key may be left out of a completion without checksums.
+  /// Checks the customer-provided key. As in AWS, a completion without checksums may omit it.
   private static void requireKey(S3Call call, Encryption encryption, boolean checksums) {
     if (checksums || call.header(Encryptions.CUSTOMER + "key").isPresent()) {
       var _ = Encryptions.keyFor(call, Encryptions.CUSTOMER, encryption);
     }
   }
 
-  /// The parts that the client names, by number. Of two entries for one number the later counts.
+  /// Returns the parts that the client lists, by number. If a number is repeated, the later entry
+  /// wins.
   private static NavigableMap<Integer, XmlElement> listed(XmlElement request) {
     NavigableMap<Integer, XmlElement> listed = new TreeMap<>();
     for (XmlElement part : request.only("Part").all("Part")) {
@@ -207,7 +209,8 @@ public final class Multiparts {
     return listed;
   }
 
-  /// The version that the same request has made before, for a client that has lost the answer.
+  /// Returns the version that an identical earlier request created, for a client that missed the
+  /// response.
   private static Optional<ObjectInfo> completed(
       S3Call call, NavigableMap<Integer, XmlElement> listed) {
     try {

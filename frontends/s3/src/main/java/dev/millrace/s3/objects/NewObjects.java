@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Reads what a request says about the version that it stores.
+/// Reads the properties that a request specifies for the version that it stores.
 public final class NewObjects {
   /// The headers that are stored with a version, and come back with it.
   static final List<String> CONTENT_HEADERS = S3Attributes.HEADERS;
@@ -28,7 +28,7 @@ public final class NewObjects {
 
   private NewObjects() {}
 
-  /// The `x-amz-` headers that [#of] obeys, and further ones.
+  /// Returns the `x-amz-` headers that [#of] supports, plus the given ones.
   public static String[] headers(String... further) {
     return Stream.concat(
             Stream.of(
@@ -48,7 +48,8 @@ public final class NewObjects {
         .toArray(String[]::new);
   }
 
-  /// Asks the guard for tags and locks, which are actions of their own.
+  /// Reads the new version's properties. Tags and locks are separate actions, so their permissions
+  /// are checked here.
   public static ObjectStore.NewObject of(S3Call call) {
     call.header("x-amz-storage-class").ifPresent(NewObjects::checkClass);
     Map<String, String> tags = call.header("x-amz-tagging").map(Tags::ofHeader).orElse(Map.of());
@@ -72,7 +73,8 @@ public final class NewObjects {
         Encryptions.customerKey(call, Encryptions.CUSTOMER));
   }
 
-  /// The bucket's policy decides the copies. Who asks for fewer loses nothing by that.
+  /// Checks the storage class. The bucket's storage policy determines the number of copies, so
+  /// asking for reduced redundancy is accepted and has no effect.
   private static void checkClass(String name) {
     switch (name) {
       case "STANDARD", "REDUCED_REDUNDANCY" -> {}
@@ -98,7 +100,7 @@ public final class NewObjects {
     headers.computeIfPresent(
         "content-encoding",
         (_, codings) -> {
-          // It describes this request's body, and not the object.
+          // `aws-chunked` describes this request's body, not the stored object.
           String rest =
               Stream.of(codings.split(",", -1))
                   .filter(coding -> !coding.strip().equalsIgnoreCase("aws-chunked"))
@@ -125,8 +127,8 @@ public final class NewObjects {
     return metadata;
   }
 
-  /// The body of a request, with the checksum that comes with it. The store asks for that between
-  /// the last byte and the commit, so this is where the guard decides again.
+  /// Returns the request body with its checksum. The store asks for the checksum between the last
+  /// byte and the commit, so the permissions are checked again at that point.
   static ObjectStore.Body body(S3Call call) {
     Payload body = call.body();
     return new ObjectStore.Body(

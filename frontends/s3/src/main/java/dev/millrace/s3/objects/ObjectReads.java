@@ -31,12 +31,12 @@ public final class ObjectReads {
 
   private ObjectReads() {}
 
-  /// What is sent of a version.
+  /// The part of a version to send.
   ///
-  /// @param checksum of these bytes
+  /// @param checksum the checksum of the selected bytes
   private record Selection(Optional<ByteRange> range, Optional<Checksum> checksum) {}
 
-  /// Answers GetObject and HeadObject.
+  /// Handles `GetObject` and `HeadObject`.
   public static void get(S3Call call) {
     if (call.header(Encryptions.HEADER).isPresent()) {
       throw S3Error.INVALID_ARGUMENT.exception("A read takes no " + Encryptions.HEADER);
@@ -50,8 +50,9 @@ public final class ObjectReads {
         call.parameter("versionId").isEmpty()
             ? call.millrace().bucketRules().recentLifecycle(info.bucket())
             : List.of();
-    // A download that breaks off may already have overwritten the client's good copy. One frame is
-    // verified before any of it is sent, and a range may still be whole.
+    // Check for loss first, because a download that fails midway may already have overwritten the
+    // client's good copy. A single frame is verified before any of it is sent, and a range may
+    // still be intact.
     boolean longDownload = info.sizeBytes() > Limits.FRAME_BYTES && call.header("range").isEmpty();
     if (longDownload || call.request().method().equals("HEAD")) {
       refuseLost(call, info);
@@ -95,7 +96,8 @@ public final class ObjectReads {
     }
   }
 
-  /// A client takes a description of a version as proof that its bytes are stored.
+  /// Fails for a lost version, because clients treat a version's metadata as proof that its content
+  /// is stored.
   private static void refuseLost(S3Call call, ObjectInfo info) {
     if (info.sizeBytes() > 0 && call.files().isLost(info.ref())) {
       throw new MillraceException(

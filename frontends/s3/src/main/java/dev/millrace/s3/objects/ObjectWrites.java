@@ -36,7 +36,8 @@ public final class ObjectWrites {
     call.answer(200);
   }
 
-  /// Copies by reference, unless a customer's key or another checksum needs the bytes.
+  /// Copies an object by reference, unless a customer-provided key or a different checksum requires
+  /// reading the data.
   public static void copy(S3Call call) {
     Source source = Source.of(call);
     ObjectStore.NewObject object = copyOf(call, source.info());
@@ -101,7 +102,7 @@ public final class ObjectWrites {
         asked.customerKey());
   }
 
-  /// To copy tags is to read and to set them.
+  /// Checks the permissions for copying tags, which means both reading and setting them.
   private static void permitTags(S3Call call, Map<String, String> tags) {
     Tags.judgeBy(call, tags);
     call.confirm();

@@ -6,7 +6,7 @@ import dev.millrace.s3client.protocol.S3Error;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Reads numbers and times of requests.
+/// Parses the numeric parameters of requests.
 final class Parameters {
   private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
 

@@ -15,9 +15,9 @@ import java.io.InputStream;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// The version that a copy reads. The guard has allowed that, and its conditions hold.
+/// The source version of a copy request, after its permissions and preconditions have been checked.
 ///
-/// @param key the customer's key that opens it
+/// @param key the customer-provided key (SSE-C) that decrypts the source
 record Source(ObjectStore.Found found, ObjectInfo info, Optional<Bytes> key) {
   static Source of(S3Call call) {
     S3Call.CopySource named = call.copySource();
@@ -42,7 +42,7 @@ record Source(ObjectStore.Found found, ObjectInfo info, Optional<Bytes> key) {
     return new Source(found, info, key);
   }
 
-  /// Gives a range of its bytes to a writer.
+  /// Passes a range of the source's content to a writer.
   <T> T read(
       ByteRange range, Optional<ChecksumAlgorithm> checksum, Function<ObjectStore.Body, T> writer) {
     try (InputStream bytes = found.stream(range, key)) {

@@ -53,7 +53,8 @@ public final class Tags {
     answer(call, asList(new TreeMap<>(Versions.stat(call).details().tags())));
   }
 
-  /// Shows policies the tags that a version gets, where they are not those of `x-amz-tagging`.
+  /// Makes policy conditions see the tags that a version will get, when they don't come from
+  /// `x-amz-tagging`.
   static void judgeBy(S3Call call, Map<String, String> tags) {
     call.judgeBy("x-amz-tagging", Optional.of(asHeader(tags)));
   }
@@ -74,7 +75,8 @@ public final class Tags {
     return tags;
   }
 
-  /// The guard decides after the body, because a policy can limit the tags.
+  /// Sets an object's tags. Permissions are checked after the body has been read, because a policy
+  /// can restrict the tags.
   public static void put(S3Call call) {
     Map<String, String> tags = TagXml.check(body(call), OF_OBJECT);
     judgeBy(call, tags);

@@ -16,7 +16,7 @@ import dev.millrace.s3client.protocol.S3Error;
 import java.util.Optional;
 import java.util.Set;
 
-/// Version ids and ETags as S3 writes them.
+/// Looks up the version that a request names, and formats version ids and ETags for S3.
 public final class Versions {
   private static final String NULL = "null";
 
@@ -50,14 +50,15 @@ public final class Versions {
         .orElseGet(() -> text(entry.version(), entry.nullVersion()));
   }
 
-  /// Names the version in the answer. A null version is named only when the request names it.
+  /// Adds the version id to the response. The id of a null version is added only if the request
+  /// specified it.
   public static void announce(S3Call call, VersionInfo version) {
     if (!version.nullVersion() || call.parameter("versionId").isPresent()) {
       call.answerHeader("x-amz-version-id", text(version));
     }
   }
 
-  /// Finds the version with bytes that a request names.
+  /// Finds the version that a request names, and fails if it is a delete marker.
   public static ObjectStore.Found find(S3Call call) {
     ObjectRef ref = ref(call);
     ObjectStore.Found found;

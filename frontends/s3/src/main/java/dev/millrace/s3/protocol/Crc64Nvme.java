@@ -11,7 +11,7 @@ final class Crc64Nvme implements Checksum {
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  /// Eight tables of 256 entries. Table `n` is for a byte that `n` further bytes follow.
+  /// Eight tables of 256 entries. Table `n` is for a byte that is followed by `n` more bytes.
   private static final long[] TABLES = tables();
 
   private long state = -1;

@@ -16,14 +16,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/// The head of a request, decoded once. Signature, rights and storage all use these values.
+/// The decoded request line and headers. Signature checks, permission checks and storage all use
+/// these same values.
 ///
-/// @param rawPath as it was sent
+/// @param rawPath the path as it was sent
 /// @param bucket empty for a request to the service
 /// @param key empty for a request to a bucket
-/// @param parameters of the query; one without `=` has the empty value
-/// @param headers by their names in lower case. Each character of a value is one byte as it was
-///   sent. The values of a repeated header are joined by commas
+/// @param parameters the query parameters. One without `=` has an empty value
+/// @param headers the headers by lowercase name. Each character of a value represents one byte as
+///   it was sent. The values of a repeated header are joined with commas
 public record S3Request(
     String method,
     String rawPath,
@@ -132,8 +133,8 @@ public record S3Request(
     return method.equals("GET") || method.equals("HEAD");
   }
 
-  /// The URL that the client has called, without its query. It only goes back to that client, so
-  /// any proxy may name the scheme.
+  /// Returns the URL that the client called, without its query. It is only sent back to that
+  /// client, so any proxy may specify the scheme.
   public String url(Exchange exchange) {
     boolean https = exchange.secure() || header("x-forwarded-proto").orElse("").startsWith("https");
     return (https ? "https://" : "http://") + header("host").orElse("localhost") + rawPath;
@@ -144,7 +145,7 @@ public record S3Request(
     return new S3Request(method, rawPath, bucket, key, parameters, other);
   }
 
-  /// The name of a bucket that S3 may reach. Those of Millrace itself are not among them.
+  /// Parses the name of a bucket that S3 may access, which excludes Millrace's system buckets.
   public static BucketName bucketName(String name) {
     if (name.startsWith(".")) {
       throw S3Error.INVALID_BUCKET_NAME.exception();

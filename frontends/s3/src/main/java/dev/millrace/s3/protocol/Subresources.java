@@ -2,8 +2,8 @@ package dev.millrace.s3.protocol;
 
 import java.util.Set;
 
-/// The parameters by which S3 and MinIO select an operation. One of them must never fall through to
-/// the operation without it: `PUT /bucket/key?restore` is no upload.
+/// The query parameters with which S3 and MinIO select an operation. A request with one of them
+/// must never fall through to the plain operation: `PUT /bucket/key?restore` is not an upload.
 public final class Subresources {
   private static final Set<String> OF_OBJECTS =
       words(
@@ -32,8 +32,9 @@ public final class Subresources {
     return OF_OBJECTS.contains(parameter) || OF_BUCKETS.contains(parameter);
   }
 
-  /// Whether a parameter selects the operation of this request. The link to an object can have
-  /// parameters of a web application, such as `session`.
+  /// Returns whether a parameter selects this request's operation. Reads of an object ignore bucket
+  /// subresources, because a link to an object can carry a web application's parameters, such as
+  /// `session`.
   public static boolean selects(S3Request request, String parameter) {
     return (request.reads() && !request.key().isEmpty())
         ? OF_OBJECTS.contains(parameter)

@@ -1,4 +1,6 @@
-/// The forms of the S3 protocol: requests, errors, XML and checksums.
+/// The basic types of the S3 protocol, which the other packages share. Start with `S3Request`, into
+/// which every request is decoded once. `Subresources` lists the parameters that select an
+/// operation, and `ChecksumAlgorithm` lists the supported checksums.
 @NullMarked
 package dev.millrace.s3.protocol;
 

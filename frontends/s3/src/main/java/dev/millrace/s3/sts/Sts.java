@@ -19,9 +19,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Answers `AssumeRole`, `AssumeRoleWithWebIdentity` and `GetCallerIdentity`. There are no roles: a
-/// temporary key has the present rights of an account, narrowed by the policy of the request.
-/// Thread-safe.
+/// Implements `AssumeRole`, `AssumeRoleWithWebIdentity` and `GetCallerIdentity`. There are no
+/// roles: a temporary key has an account's current permissions, restricted by the policy in the
+/// request. Thread-safe.
 public final class Sts {
   private static final String NAMESPACE = "https://sts.amazonaws.com/doc/2011-06-15/";
   private static final String ASSUME_ROLE = "AssumeRole";
@@ -32,7 +32,8 @@ public final class Sts {
   private static final int MIN_SECONDS = 900;
   private static final int MAX_SECONDS = 43_200;
 
-  /// Any other parameter, such as `PolicyArns`, may be meant to narrow the key.
+  /// The accepted parameters. Any other, such as `PolicyArns`, is rejected, because it may be meant
+  /// to restrict the key.
   private static final Set<String> PARAMETERS =
       Set.of(
           "Action",
@@ -148,7 +149,8 @@ public final class Sts {
         name, Duration.ofSeconds(seconds), Optional.ofNullable(fields.get("Policy")));
   }
 
-  /// A temporary key is the same user as the account's other keys.
+  /// Builds the response to `GetCallerIdentity`. A temporary key reports the same user as the
+  /// account's other keys.
   private static XmlWriter identity(Caller caller) {
     return new XmlWriter(CALLER_IDENTITY + "Response", NAMESPACE)
         .open(CALLER_IDENTITY + "Result")

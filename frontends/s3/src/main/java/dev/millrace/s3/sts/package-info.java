@@ -1,4 +1,6 @@
-/// The Security Token Service of AWS, which gives out temporary access keys on the port of S3.
+/// The AWS Security Token Service, which issues temporary access keys on the S3 port. Its only
+/// class, `Sts`, authenticates a request by its signature or web identity token, and asks
+/// `S3Access` for the key.
 @NullMarked
 package dev.millrace.s3.sts;
 

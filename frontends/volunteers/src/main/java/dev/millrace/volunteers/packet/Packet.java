@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What a volunteer and its gateway tell each other. The type of a packet is its name in lower
-/// case. `docs/design/protocol.md` describes them. Arrays are shared, not copied.
+/// The messages between a volunteer and its gateway, which `docs/design/protocol.md` describes. A
+/// packet's type is its class name in lower case. Arrays are shared, not copied.
 @SuppressWarnings("ArrayRecordComponent") // passed on, never compared
 public sealed interface Packet {
   int VERSION = 1;
@@ -17,25 +17,25 @@ public sealed interface Packet {
   /// Where a volunteer connects.
   String PATH = "/api/v1/volunteer";
 
-  /// The largest packet as JSON.
+  /// The maximum size of a packet as JSON.
   int MAX_BYTES = 256 * 1024;
 
-  /// The most data of a [Read] or an [Output].
+  /// The maximum amount of data in a [Read] or an [Output].
   int DATA_BYTES = 128 * 1024;
 
-  /// How many [Read]s and [Output]s of one task may wait for their answers.
+  /// The number of [Read]s and [Output]s per task that may be waiting for a response.
   int CREDIT = 4;
 
-  /// A packet about one task, by the number that its [Task] gave it.
+  /// A packet about one task, identified by the attempt number from its [Task] packet.
   sealed interface OfTask extends Packet {
     long attempt();
   }
 
-  /// The first packet of a volunteer.
+  /// The first packet that a volunteer sends.
   ///
-  /// @param slots how many tasks compute at once
-  /// @param places how many tasks it can hold
-  /// @param programs the version of the answers of each instruction that it has
+  /// @param slots how many tasks it can compute at once
+  /// @param places how many tasks it can hold, including waiting ones
+  /// @param programs the result version of each instruction that it has
   record Hello(
       int version,
       int slots,
@@ -46,21 +46,22 @@ public sealed interface Packet {
       Optional<String> pause)
       implements Packet {}
 
-  /// The volunteer is alive. With a reason to pause, it hands all its tasks back.
+  /// The volunteer's heartbeat. If it gives a reason to pause, the volunteer hands back all its
+  /// tasks.
   record Status(Optional<String> pause) implements Packet {}
 
   record Read(long attempt, int segment, long position, int length) implements OfTask {}
 
   /// Output of a task.
   ///
-  /// @param file begins before the data
+  /// @param file if present, the name of a new output file that starts with this data
   record Output(long attempt, Optional<String> file, byte[] data) implements OfTask {}
 
   record Result(long attempt, byte[] state, Map<String, Long> counters) implements OfTask {}
 
   record Failed(long attempt, String message) implements OfTask {}
 
-  /// The gateway's answer to [Hello].
+  /// The gateway's response to [Hello].
   record Welcome(String name) implements Packet {}
 
   /// All gateways of a cluster.
@@ -68,8 +69,8 @@ public sealed interface Packet {
 
   /// A piece to compute.
   ///
-  /// @param task its number in the job
-  /// @param inputs of the job
+  /// @param task the task's number within the job
+  /// @param inputs the number of inputs that the job has
   /// @param library the fingerprint of the gateway's compression library, if the task uses one
   record Task(
       long attempt,
@@ -86,10 +87,10 @@ public sealed interface Packet {
   /// A segment of a piece.
   record Part(int input, String label, long offset, long length) {}
 
-  /// The answer to a [Read].
+  /// The response to a [Read].
   record Data(long attempt, byte[] data) implements OfTask {}
 
-  /// The answer to an [Output].
+  /// The response to an [Output].
   record Written(long attempt) implements OfTask {}
 
   record Cancel(long attempt) implements OfTask {}

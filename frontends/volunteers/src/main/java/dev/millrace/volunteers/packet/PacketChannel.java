@@ -14,28 +14,29 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /// One end of a connection between a volunteer and a gateway. It delivers each packet once and in
-/// order, by go-back-N with cumulative acknowledgements. Whatever the peer does, it holds at most
-/// [#WINDOW] packets, a backlog and [#UNWRITTEN_CHARS]. Thread-safe.
+/// order, using go-back-N with cumulative acknowledgements. Whatever the peer does, its memory is
+/// limited to [#WINDOW] packets, a backlog and [#UNWRITTEN_CHARS]. Thread-safe.
 public final class PacketChannel implements TextSocket.Listener {
-  /// Packets that are sent and not acknowledged.
+  /// The maximum number of packets that are sent but not yet acknowledged.
   static final int WINDOW = 8;
 
   static final long RESEND_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /// The connection ends after this time without a packet, or without an acknowledgement that is
-  /// due.
+  /// The connection ends if no packet, or no outstanding acknowledgement, arrives within this time.
   static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /// Damaged packets after which the connection ends.
+  /// The connection ends after this many damaged packets.
   static final int MAX_DAMAGED = 100;
 
-  /// Packets that wait for the window. Those with data [wait][#awaitRoom] before they are added.
+  /// The maximum number of packets waiting for space in the window. Senders of data
+  /// [wait][#awaitRoom] before adding one.
   private static final int BACKLOG = 256;
 
-  /// What the socket has not taken yet. A peer can acknowledge what it has not read.
+  /// Limits the text that the socket hasn't accepted yet. The window alone isn't enough, because a
+  /// peer can acknowledge packets that it hasn't read.
   private static final long UNWRITTEN_CHARS = (WINDOW + 2L) * Packet.MAX_BYTES;
 
-  /// About what a message costs besides its text.
+  /// The approximate overhead of a message, in addition to its text.
   private static final int MESSAGE_CHARS = 256;
 
   private final Clock clock;
@@ -65,7 +66,7 @@ public final class PacketChannel implements TextSocket.Listener {
   @GuardedBy("this")
   private long heardNanos;
 
-  /// Since when the oldest packet waits for its acknowledgement.
+  /// When the oldest packet started waiting for its acknowledgement.
   @GuardedBy("this")
   private long waitingNanos;
 
@@ -79,7 +80,8 @@ public final class PacketChannel implements TextSocket.Listener {
     this.heardNanos = clock.nanoTime();
   }
 
-  /// Completes with the reason when no more packets pass. Its owner then calls [#abort].
+  /// Returns a future that completes with the reason when the channel ends. The owner must then
+  /// call [#abort].
   public CompletableFuture<String> ended() {
     return ended;
   }
@@ -99,7 +101,8 @@ public final class PacketChannel implements TextSocket.Listener {
     }
   }
 
-  /// Whether a packet would be sent at once. Waits a moment for that.
+  /// Waits up to `millis` for space in the window, and returns whether a packet would be sent
+  /// immediately.
   public synchronized boolean awaitRoom(long millis) {
     if (unacknowledged.size() == WINDOW) {
       Waits.uninterrupted(() -> TimeUnit.MILLISECONDS.timedWait(this, millis));
@@ -142,7 +145,7 @@ public final class PacketChannel implements TextSocket.Listener {
             });
   }
 
-  /// Sends packets again, and notices silence. Call it at least once a second.
+  /// Retransmits unacknowledged packets, and detects a silent peer. Call it at least once a second.
   public synchronized void step() {
     long now = clock.nanoTime();
     boolean waiting = !unacknowledged.isEmpty();
@@ -179,7 +182,7 @@ public final class PacketChannel implements TextSocket.Listener {
       return Optional.empty();
     }
     if (envelope.type().equals(PacketCodec.ERROR)) {
-      return drop(); // The packet that it names is sent again in any case.
+      return drop(); // The rejected packet is resent anyway.
     }
     Packet packet;
     try {
@@ -202,7 +205,8 @@ public final class PacketChannel implements TextSocket.Listener {
     return Optional.empty();
   }
 
-  /// A packet that came before is acknowledged again. One after a gap is not.
+  /// Returns whether a packet is the next in sequence. A duplicate is acknowledged again, but a
+  /// packet after a gap isn't.
   private synchronized boolean isNext(long id) {
     heardNanos = clock.nanoTime();
     boolean next = id == received + 1;
@@ -229,7 +233,7 @@ public final class PacketChannel implements TextSocket.Listener {
     ended.complete(why);
   }
 
-  /// Ends the connection at once, also one that opens later.
+  /// Closes the connection immediately, even if its socket only opens later.
   public void abort() {
     closed("the connection was closed");
     if (!socket.cancel(false)) {

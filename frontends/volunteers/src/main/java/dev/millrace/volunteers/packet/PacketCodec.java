@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Writes and reads packets. A packet is one JSON object, in which the envelope's `type` and `id`
-/// stand beside the fields.
+/// Encodes and decodes packets. A packet is one JSON object that contains the envelope's `type` and
+/// `id` next to the packet's own fields.
 final class PacketCodec {
   static final String ACK = "ack";
   static final String ERROR = "error";
@@ -56,7 +56,8 @@ final class PacketCodec {
   /// @throws MillraceException TOO_LARGE
   static String write(long id, Packet packet) {
     if (packet instanceof Packet.Data(long attempt, byte[] data)) {
-      // Nearly all bytes go this way, and the JDK's encoder uses vector instructions.
+      // A fast path: nearly all bytes are sent in `Data` packets, and the JDK's encoder uses vector
+      // instructions.
       return head(name(Packet.Data.class), id)
           + ",\"attempt\":"
           + attempt
@@ -91,7 +92,8 @@ final class PacketCodec {
     return head + new String(json, 1, json.length - 1, UTF_8);
   }
 
-  /// Reads only as far as it must, so damage after the envelope does not hide it.
+  /// Parses the envelope, reading no further than necessary, so that damage later in the packet
+  /// doesn't hide it.
   static Optional<Envelope> envelope(String text) {
     String type = null;
     long id = 0;

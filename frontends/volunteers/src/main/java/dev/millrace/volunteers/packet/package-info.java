@@ -1,4 +1,6 @@
-/// The packets between a volunteer and its gateway, and their reliable delivery.
+/// The packets that a volunteer and its gateway exchange, and their reliable delivery. Start with
+/// `Packet`, which defines the messages. Each side sends them through a `PacketChannel`, which
+/// numbers, acknowledges and retransmits them, and `PacketCodec` converts them to and from JSON.
 @NullMarked
 package dev.millrace.volunteers.packet;
 

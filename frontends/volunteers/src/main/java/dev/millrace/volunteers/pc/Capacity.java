@@ -5,15 +5,16 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Slots;
 import dev.millrace.model.VolunteerLimits;
 
-/// How many tasks fit into the limits of a PC.
+/// The number of tasks that fit within a PC's limits.
 ///
-/// @param slots tasks that compute at once
-/// @param places tasks that it holds. Those beyond the slots take turns, so that they can overtake
+/// @param slots the number of tasks that compute at once
+/// @param places the number of tasks that the PC holds. Tasks take turns on the slots, so that one
+///   can overtake another
 record Capacity(int slots, int places) {
-  /// The JVM with its code and buffers.
+  /// The memory for the JVM itself, with its code and buffers.
   private static final long PROCESS_BYTES = 192 * ByteUnits.MIB;
 
-  /// A compressor at the highest level, or an analysis.
+  /// The memory for one task: a compressor at its highest level, or an analysis.
   private static final long TASK_BYTES = 128 * ByteUnits.MIB;
 
   private static final int PLACES_PER_SLOT = 3;

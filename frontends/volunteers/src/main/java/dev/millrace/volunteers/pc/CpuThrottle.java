@@ -5,14 +5,13 @@ import dev.millrace.base.Clock;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Keeps the processor time of the whole process at a number of cores, where no control group does.
-/// It is a token bucket: tasks wait while the process has used more than it has earned.
-/// Thread-safe.
+/// Limits the whole process's CPU time to a number of cores when no cgroup does. It is a token
+/// bucket: tasks wait while the process has used more than it has earned. Thread-safe.
 final class CpuThrottle {
-  /// The least time between two measurements.
+  /// The minimum time between two measurements.
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /// An idle process saves up for this long.
+  /// The longest idle time for which the process accumulates credit.
   private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final double cores;

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// One connection to a gateway, with the tasks that came by it. Thread-safe.
+/// One connection to a gateway, with the tasks received over it. Thread-safe.
 final class GatewayConnection implements AutoCloseable {
   private static final long STATUS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -27,7 +27,7 @@ final class GatewayConnection implements AutoCloseable {
   private volatile Optional<String> pause;
   private volatile long toldNanos;
 
-  /// @param places a task begins only with one of these, because it takes memory
+  /// @param places the permits that limit memory use. A task starts only once it has one
   GatewayConnection(Packet.Hello hello, VolunteerTask.Parts parts, Semaphore places, Clock clock) {
     this.parts = parts;
     this.places = places;
@@ -100,7 +100,8 @@ final class GatewayConnection implements AutoCloseable {
         });
   }
 
-  /// Tells the gateway that the volunteer is alive, and whether it pauses.
+  /// Sends the gateway a heartbeat when one is due or the pause state has changed. While paused, it
+  /// cancels all tasks.
   synchronized void step(Optional<String> why) {
     channel.step();
     if (!why.equals(pause) || clock.nanoTime() - toldNanos >= STATUS_NANOS) {

@@ -4,8 +4,8 @@ import dev.millrace.model.VolunteerLimits;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// Decides when a volunteer hands its tasks back and takes no others. Not thread-safe. Times are
-/// nanoseconds of one monotonic clock.
+/// Decides when a volunteer pauses, which means handing back its tasks and accepting no new ones.
+/// Not thread-safe. All times are nanoseconds from the same monotonic clock.
 final class Pauses {
   /// The time over which the load of other programs is averaged.
   static final long LOAD_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -13,10 +13,10 @@ final class Pauses {
   /// The PC is in use when other programs take more cores than this.
   private static final double IDLE_CORES = 0.5;
 
-  /// How long a pause outlasts the use of the PC, or a lack of memory.
+  /// How long a pause continues after the PC was last in use or short of memory.
   static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /// The part of the memory limit at which tasks are handed back.
+  /// The fraction of the memory limit at which tasks are handed back.
   private static final double MEMORY_SHARE = 0.9;
 
   static final String MEMORY = "its memory is nearly used up";
@@ -36,7 +36,7 @@ final class Pauses {
     this.fullUntilNanos = now;
   }
 
-  /// Why it pauses now.
+  /// Takes a new measurement into account, and returns the reason to pause, if any.
   Optional<String> step(Usage usage, long now) {
     if (now - beforeNanos >= LOAD_NANOS) {
       long others =

@@ -14,10 +14,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// The input and the output of a task, as requests to the gateway. It answers them in order, and at
-/// most [Packet#CREDIT] wait for that. For the task's thread.
+/// Implements a task's input and output as requests to the gateway. The gateway responds in order,
+/// and at most [Packet#CREDIT] requests are outstanding. Only the task's thread may use it.
 final class RemoteStreams {
-  /// Reads end at multiples of this in their input, as they do on the cluster's workers.
+  /// Reads stop at multiples of this offset in their input, as they do on the cluster's workers.
   private static final long READ_BYTES = ByteUnits.MIB;
 
   private final long attempt;

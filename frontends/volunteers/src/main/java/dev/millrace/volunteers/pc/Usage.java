@@ -5,11 +5,11 @@ import dev.millrace.base.Platform;
 import java.time.Instant;
 import java.time.ZoneId;
 
-/// One measurement of this process and its machine. What the system does not tell is 0.
+/// One measurement of this process and its machine. Values that the system doesn't report are 0.
 ///
-/// @param ownCpuNanos the processor time of this process so far
-/// @param allCpuNanos that of all processes
-/// @param hour of the day, in the machine's time zone
+/// @param ownCpuNanos the CPU time that this process has used so far
+/// @param allCpuNanos the CPU time that all processes have used so far
+/// @param hour the hour of the day, in the machine's time zone
 record Usage(long ownCpuNanos, long allCpuNanos, long residentBytes, int hour) {
   static Usage measure(Clock clock) {
     Platform.CpuUsage cpu = Platform.current().cpuUsage();

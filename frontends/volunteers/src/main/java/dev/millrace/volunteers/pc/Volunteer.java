@@ -33,21 +33,22 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Lends this PC to a cluster, within the limits of its owner. It connects again by itself, and
-/// keeps nothing on the disk. One thread calls [#run], and any may call [#stop].
+/// Lends this PC's spare CPU time to a cluster, within the limits that its owner sets. It
+/// reconnects automatically, and stores nothing on disk. One thread calls [#run], and any thread
+/// may call [#stop].
 public final class Volunteer {
   private static final long TICK_MILLIS = 100;
   private static final int COLLECTION_TICKS = 50;
   private static final long FIRST_RETRY_MILLIS = 1000;
   private static final long LONGEST_RETRY_MILLIS = 30_000;
 
-  /// Short gaps between tasks are not worth a line.
+  /// Gaps between tasks that are shorter than this aren't reported to the owner.
   private static final long WORKING_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /// What the owner has asked for.
+  /// The settings that the PC's owner has chosen.
   ///
-  /// @param gateway the first one. It names the others
-  /// @param controlGroup whether to try to make one
+  /// @param gateway the first gateway to contact, which supplies the addresses of the others
+  /// @param controlGroup whether to try to create a cgroup
   public record Settings(
       ClientSocket.Address gateway, String token, VolunteerLimits limits, boolean controlGroup) {
     /// Leaves the token out: it is a secret.
@@ -66,7 +67,7 @@ public final class Volunteer {
   private final Pauses pauses;
   private final CountDownLatch stopped = new CountDownLatch(1);
 
-  /// The next one to try is the first.
+  /// The known gateways, with the next one to try at the front.
   private final Deque<ClientSocket.Address> gateways = new ArrayDeque<>();
 
   private boolean welcomed;
@@ -75,8 +76,8 @@ public final class Volunteer {
   private long workedNanos;
   private String said = "";
 
-  /// @param owner gets a line whenever the volunteer does something else
-  /// @throws MillraceException INVALID_ARGUMENT when the limits leave no room for a task
+  /// @param owner receives a line of text whenever the volunteer's status changes
+  /// @throws MillraceException `INVALID_ARGUMENT` if the limits are too low for even one task
   public Volunteer(
       Settings settings, Instructions instructions, Consumer<String> owner, Clock clock) {
     this.settings = settings;
@@ -185,7 +186,8 @@ public final class Volunteer {
     return why;
   }
 
-  /// Says why a connection has ended, or throws when another one would end in the same way.
+  /// Tells the owner why a connection has ended, or throws if reconnecting would fail in the same
+  /// way.
   private void explain(
       GatewayConnection connection, CompletableFuture<TextSocket> opening, URI gateway) {
     if (opening.isCompletedExceptionally()
@@ -206,8 +208,8 @@ public final class Volunteer {
     }
   }
 
-  /// Adds the other gateways. The token goes to one without HTTPS only if the first had none
-  /// either, and both are on this machine.
+  /// Adds the cluster's other gateways to the list. The token is sent to a gateway without HTTPS
+  /// only if the first gateway doesn't use HTTPS either, and both are on this machine.
   private void learn(List<GatewayAddress> named) {
     if (named.isEmpty()) {
       return;

@@ -27,16 +27,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One task on a volunteer's PC. It takes turns with the others as on any worker. Only [#deliver]
-/// and [#cancel] may be called by other threads than its own.
+/// One task on a volunteer's PC. It takes turns with the other tasks, as on any worker. Other
+/// threads may call only [#deliver] and [#cancel].
 final class VolunteerTask implements TaskContext {
   private static final Duration THROTTLED = Duration.ofMillis(20);
   private static final long CHECK_MILLIS = 100;
   private static final int MESSAGE_CHARS = 500;
 
-  /// What all tasks of a PC share.
+  /// The dependencies that all tasks on a PC share.
   ///
-  /// @param exhausted whether tasks must wait to keep the limit of cores
+  /// @param exhausted tests whether tasks must wait to stay within the CPU limit
   record Parts(Instructions instructions, SliceGate gate, BooleanSupplier exhausted) {}
 
   private final Packet.Task order;
@@ -62,7 +62,7 @@ final class VolunteerTask implements TaskContext {
     return order.program();
   }
 
-  /// Takes the gateway's answer to a request.
+  /// Accepts the gateway's response to a request.
   void deliver(Packet.OfTask answer) {
     if (!answers.offer(answer)) {
       cancel();
@@ -74,7 +74,7 @@ final class VolunteerTask implements TaskContext {
     pipeline.abandon();
   }
 
-  /// Computes the piece, and tells the gateway how that has ended.
+  /// Computes the piece, and reports the result or the failure to the gateway.
   void run() {
     pipeline.enter();
     try {
@@ -107,7 +107,7 @@ final class VolunteerTask implements TaskContext {
     }
   }
 
-  /// Sends a request that the gateway answers.
+  /// Sends a request that expects a response, waiting for space in the channel's window.
   void request(Packet.OfTask request) {
     while (!channel.awaitRoom(0)) {
       withoutSlot(() -> channel.awaitRoom(CHECK_MILLIS));
@@ -116,7 +116,7 @@ final class VolunteerTask implements TaskContext {
     channel.send(request);
   }
 
-  /// The answer to the oldest request.
+  /// Waits for the response to the oldest request.
   Packet.OfTask nextAnswer() {
     AtomicReference<Packet.@Nullable OfTask> answer = new AtomicReference<>(answers.poll());
     while (answer.get() == null) {
@@ -169,7 +169,7 @@ final class VolunteerTask implements TaskContext {
     return 1;
   }
 
-  /// A volunteer's log could not be checked, so it has none.
+  /// Discards the log, because a volunteer's log couldn't be verified.
   @Override
   public void log(byte[] source, int offset, int length) {}
 
