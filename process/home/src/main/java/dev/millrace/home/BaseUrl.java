@@ -5,12 +5,12 @@ import java.net.URI;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Reads the address under which people reach a node.
+/// Parses the public URL at which users reach a node.
 public final class BaseUrl {
   private BaseUrl() {}
 
-  /// A value for `api.url`, without a final slash. Absent when its path needs escapes, or would
-  /// hide the routes of the API.
+  /// Parses a value for `api.url` and removes any trailing slash. Returns empty if the URL is
+  /// invalid, or if its path needs escaping or would hide the API's routes.
   public static Optional<URI> parse(String text) {
     return Url.parse(text.replaceFirst("/$", ""))
         .filter(url -> url.hasPlainPath() && !(url.rest() + "/").startsWith("/api/"))

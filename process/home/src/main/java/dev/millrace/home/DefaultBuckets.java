@@ -21,10 +21,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Makes the buckets that a start asks for, without versions. It changes none that exists.
+/// Creates the unversioned buckets that are requested at startup. Existing buckets are never
+/// changed.
 ///
-/// @param asAtMinio whether they get the dialect of MinIO
-/// @param say gets lines for the person who starts the node
+/// @param asAtMinio whether new buckets use the MinIO dialect
+/// @param say receives messages for the user who starts the node
 public record DefaultBuckets(Millrace store, S3Access s3, boolean asAtMinio, Consumer<String> say) {
   public void make(DefaultBucket bucket) {
     BucketName name = bucket.name();
@@ -48,7 +49,7 @@ public record DefaultBuckets(Millrace store, S3Access s3, boolean asAtMinio, Con
         () -> store.files().objects().createBucket(name, BucketSettings.UNVERSIONED));
   }
 
-  /// The statements that `mc anonymous` writes and recognizes.
+  /// Returns a bucket policy with the statements that `mc anonymous` writes and recognizes.
   private static String policy(DefaultBucket bucket) {
     String onBucket =
         "GetBucketLocation"

@@ -12,12 +12,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Makes a bucket for each folder in the data folder, as MinIO has. Thread-safe.
+/// Creates a bucket for each subfolder of the data folder, to match MinIO's behavior. Thread-safe.
 public final class FolderBuckets {
   private final Path data;
   private final DefaultBuckets buckets;
 
-  /// A folder counts once, so that it does not bring back a bucket that was removed.
+  /// The folders that have been handled. Each is handled only once, so that it doesn't recreate a
+  /// deleted bucket.
   @GuardedBy("this")
   private final Set<File> seen = new HashSet<>();
 
@@ -26,7 +27,7 @@ public final class FolderBuckets {
     this.buckets = buckets;
   }
 
-  /// Makes the buckets of the folders that have appeared since the last call.
+  /// Creates buckets for the folders that have appeared since the last call.
   public synchronized void makeNew() {
     File[] folders =
         data.toFile()

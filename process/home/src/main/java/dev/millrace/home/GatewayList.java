@@ -22,20 +22,20 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// The file `gateways` of a home: the addresses of a cluster's API, one in each line.
+/// Reads and writes a home's `gateways` file, which lists the addresses of a cluster's API, one per
+/// line.
 public final class GatewayList {
-  /// The name of the file.
   public static final String NAME = "gateways";
 
-  /// The name of the file with the certificate of the cluster's authority. The first command that
-  /// reaches a gateway by HTTPS writes it.
+  /// The name of the file that contains the cluster's CA certificate. It is written by the first
+  /// command that reaches a gateway over HTTPS.
   public static final String AUTHORITY = "authority.pem";
 
   private static final Duration REFRESH = Duration.ofMinutes(10);
 
   private GatewayList() {}
 
-  /// Makes this file, and the file with the names of machines, agree with the members of a cluster.
+  /// Updates the `gateways` file and the file of machine names to match the cluster's members.
   public static void follow(Path folder, Collection<Member> members) {
     update(folder, addresses(members));
     Path file = folder.resolve(MachineNames.FILE);
@@ -45,7 +45,7 @@ public final class GatewayList {
         HomeFiles.writeAtomically(file, names);
       }
     } catch (IOException | MillraceException _) {
-      // Messages then have only ids.
+      // Messages will show node IDs instead of machine names.
     }
   }
 
@@ -57,8 +57,9 @@ public final class GatewayList {
         .toList();
   }
 
-  /// Follows the cluster when the file has not been checked for ten minutes. A list without any
-  /// gateway's own address stays, because it leads through a proxy or a tunnel. Never fails.
+  /// Updates the list from the cluster if it hasn't been checked for ten minutes. A list that
+  /// contains none of the gateways' own addresses is left alone, because it points to a proxy or a
+  /// tunnel. Never fails.
   public static void refresh(Path folder, Clock clock, Supplier<Optional<List<Member>>> cluster) {
     Path file = folder.resolve(NAME);
     try {
@@ -71,11 +72,11 @@ public final class GatewayList {
             .ifPresent(members -> follow(folder, members));
       }
     } catch (IOException | MillraceException _) {
-      // The list stays, and has just worked.
+      // Keep the current list, which has just worked.
     }
   }
 
-  /// Writes the file unless it has these addresses. A file that can't be read is replaced.
+  /// Writes the file unless it already lists these addresses. An unreadable file is replaced.
   public static void update(Path folder, List<URI> addresses) {
     try {
       if (addresses.equals(read(folder))) {
@@ -93,9 +94,9 @@ public final class GatewayList {
         addresses.stream().map(address -> address + "\n").collect(Collectors.joining()));
   }
 
-  /// The addresses; none when the file is missing.
+  /// Returns the listed addresses, or an empty list if the file is missing.
   ///
-  /// @throws MillraceException CONFIGURATION for a line that is not an address
+  /// @throws MillraceException CONFIGURATION if a line is not an address
   public static List<URI> read(Path folder) {
     Path file = folder.resolve(NAME);
     try {

@@ -49,12 +49,13 @@ public final class Home implements AutoCloseable {
   /// The format of a home that is not a part of a cluster.
   private static final int ALONE = 1;
 
-  /// The format of a home in a cluster. Earlier versions refuse it, as this one refuses later ones.
+  /// The format of a home in a cluster. Earlier releases reject it, just as this release rejects
+  /// later formats.
   private static final int IN_CLUSTER = 2;
 
-  /// From this number on the format of a home is the feature format of its catalog, and a third
-  /// line says that it is in a cluster. So each version refuses a newer home before it opens
-  /// anything in it.
+  /// From this number on, a home's format equals its catalog's feature format, and a third line in
+  /// the `home` file marks a cluster member. A release can therefore reject a newer home before
+  /// opening anything in it.
   private static final int FIRST_FEATURE_FORMAT = 8;
 
   private static final String CLUSTER_LINE = "cluster\n";
@@ -86,20 +87,20 @@ public final class Home implements AutoCloseable {
 
   /// Waits until no other process has the home open, and opens it.
   ///
-  /// @param goOn asked again and again whether to continue waiting
-  /// @return empty when `goOn` said to stop waiting
+  /// @param goOn polled to decide whether to keep waiting
+  /// @return empty if `goOn` returned false
   /// @throws MillraceException INTERRUPTED and the failures of [#open]
   public static Optional<Home> await(Path folder, IdSource ids, BooleanSupplier goOn) {
     return HomeLock.await(lockFile(folder), goOn).map(lock -> locked(folder, lock, ids));
   }
 
-  /// The process that has the home open, if the system tells it.
+  /// Returns the process that has the home open, if the operating system reveals it.
   public static Optional<LockHolder> holder(Path folder) {
     return holders(folder).stream().findFirst();
   }
 
-  /// Returns the processes that may have the home open. They include any that has locked a file of
-  /// the same number on another disk.
+  /// Returns the processes that may have the home open. The list can include a process that has
+  /// locked a file with the same inode number on another disk.
   public static List<LockHolder> holders(Path folder) {
     return LockHolder.of(lockFile(folder));
   }
@@ -199,7 +200,7 @@ public final class Home implements AutoCloseable {
     return inCluster;
   }
 
-  /// Makes the home a part of a cluster, durably and for good.
+  /// Marks the home as a cluster member, durably and permanently.
   public synchronized void enterCluster() {
     write(Math.max(format, IN_CLUSTER), true);
   }
@@ -208,17 +209,17 @@ public final class Home implements AutoCloseable {
     return format;
   }
 
-  /// Notes that the catalog has this feature format, so that older versions refuse the home. On a
-  /// full disk that is left to a later call: deletes must work there.
+  /// Records the catalog's feature format in the home, so that older releases reject it. If the
+  /// disk is full, this is left to a later call, because deleting files must still work.
   public synchronized void raiseFormat(int featureFormat) {
     if (featureFormat >= FIRST_FEATURE_FORMAT && featureFormat > format) {
       Failures.tolerating(ErrorCode.DISK_FULL, () -> write(featureFormat, inCluster));
     }
   }
 
-  /// Refuses to use a cluster's home by itself. That would delete its record of voters, and the
-  /// chunks of other nodes' writers. Also refuses to make a store in a home that has tried to join,
-  /// because it could not join any more.
+  /// Rejects standalone use of a cluster member's home, which would delete its record of voters and
+  /// the chunks that other nodes have written. Also rejects creating a store in a home with an
+  /// unfinished join, because the home could then no longer join.
   ///
   /// @throws MillraceException HOME_VERSION
   public void requireAlone() {
@@ -236,12 +237,13 @@ public final class Home implements AutoCloseable {
     }
   }
 
-  /// The folder in which `backup restore` makes the catalog.
+  /// Returns the folder in which `backup restore` builds the catalog.
   public static Path restoring(Path home) {
     return home.resolve("catalog.restoring");
   }
 
-  /// Refuses to take half a restore for a new store.
+  /// Fails if a restore into this home is unfinished, so that the home isn't mistaken for a new
+  /// store.
   public void refuseUnfinishedRestore() {
     if (!Files.exists(catalog()) && Files.exists(restoring(folder))) {
       throw new MillraceException(
@@ -251,12 +253,12 @@ public final class Home implements AutoCloseable {
     }
   }
 
-  /// The folder of what the node knows of its cluster.
+  /// Returns the folder that stores the node's cluster identity, addresses and last map.
   public Path cluster() {
     return cluster(folder);
   }
 
-  /// Returns the folder of what a node knows of its cluster. The home need not be open.
+  /// Returns the folder that stores a node's cluster state. The home doesn't have to be open.
   public static Path cluster(Path home) {
     return home.resolve("cluster");
   }
@@ -278,7 +280,6 @@ public final class Home implements AutoCloseable {
     return plugins(folder);
   }
 
-  /// The folder of a home's plug-ins.
   public static Path plugins(Path home) {
     return home.resolve("plugins");
   }

@@ -11,17 +11,17 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The folders with a home's volumes: its own, the configured ones, and those that were added while
-/// the node ran. The file `disks` lists every folder that was ever used, except the home's own,
-/// with one path on each line. The file `disks.removed` lists those that were given up, so that the
-/// settings do not bring them back as new disks.
+/// Tracks the folders that hold a home's volumes: the home's own disk, the configured disks, and
+/// disks added at run time. The `disks` file lists every folder that has been used, except the
+/// home's own, one path per line. The `disks.removed` file lists removed disks, so that the
+/// settings don't bring them back as new ones.
 public final class HomeDisks {
   private static final String KNOWN = "disks";
   private static final String REMOVED = "disks.removed";
 
   private HomeDisks() {}
 
-  /// All folders, the home's own first.
+  /// Returns all disk folders, starting with the home's own.
   public static List<Path> folders(Home home, List<Path> configured) {
     List<Path> removed = read(home, REMOVED);
     Set<Path> folders = new LinkedHashSet<>();
@@ -39,13 +39,13 @@ public final class HomeDisks {
     }
   }
 
-  /// Gives a folder up, until it is remembered again.
+  /// Marks a folder as removed, until `remember` is called for it again.
   public static void forget(Home home, Path folder) {
     change(home, REMOVED, folders -> folders.add(folder));
     change(home, KNOWN, folders -> folders.remove(folder));
   }
 
-  /// The folders with the home's volumes, except its own.
+  /// Returns the recorded disk folders, which don't include the home's own.
   public static List<Path> remembered(Home home) {
     return read(home, KNOWN);
   }
@@ -74,7 +74,7 @@ public final class HomeDisks {
     }
   }
 
-  /// Checks a path from a person. It must be absolute and have no line breaks.
+  /// Validates a disk path entered by a user. It must be absolute and contain no line breaks.
   ///
   /// @throws MillraceException INVALID_ARGUMENT
   public static Path checked(String path) {
@@ -85,9 +85,9 @@ public final class HomeDisks {
     return Path.of(path).normalize();
   }
 
-  /// The folder of a new disk, made where it is missing.
+  /// Returns the folder for a new disk, creating it if necessary.
   ///
-  /// @throws MillraceException INVALID_ARGUMENT when this user can't write there
+  /// @throws MillraceException INVALID_ARGUMENT if the current user can't write to it
   public static Path made(String path) {
     Path folder = checked(path);
     try {

@@ -14,7 +14,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 
-/// Small private files of a home. They have mode 0600, and are replaced completely or not at all.
+/// Writes a home's small private files, which have mode 0600 and are replaced atomically.
 public final class HomeFiles {
   private HomeFiles() {}
 
@@ -51,7 +51,7 @@ public final class HomeFiles {
     }
   }
 
-  /// The failure for an I/O error with a file of the home.
+  /// Converts an I/O error on a file in the home to an exception with an error code and a remedy.
   public static MillraceException failure(String what, Path file, IOException e) {
     String reason = reason(e);
     SystemError error = SystemError.of(e);

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 
 /// Checks a folder before it becomes a home.
 public final class HomeFolderCheck {
-  /// The entries of a [Home]. A temporary or replaced one has a suffix.
+  /// Matches the names of a [Home]'s own entries, including the suffixes of temporary and replaced
+  /// entries.
   private static final Pattern OWN =
       Pattern.compile(
           "(millrace\\.toml|home|lock|node|socket|token|keys|cluster|gateways|machines|authority\\.pem"
@@ -23,7 +24,7 @@ public final class HomeFolderCheck {
               + "|monitor|logs|tidied|cache|damaged|scrubbed|resumed|start|backup\\.scratch)"
               + "(\\.(new|removed|restoring|collected|copy|checkpoint|replaced-.*))?");
 
-  /// What a node replaces or empties, and no one prepares for it.
+  /// Entries that a node would replace or empty, and that users never create for it in advance.
   private static final List<String> OVERWRITTEN =
       List.of("node", "socket", "tidied", "sandbox", "programs", "cache");
 
@@ -38,14 +39,15 @@ public final class HomeFolderCheck {
     return OWN.matcher(name).matches();
   }
 
-  /// Creates the folder when it is missing. Does nothing when it is a home already.
+  /// Creates the folder if it is missing, and checks that it can become a home. Does nothing if it
+  /// already is one.
   ///
-  /// @param warn gets a message when the folder has other files
-  /// @throws MillraceException CONFIGURATION when it can't be a home
+  /// @param warn receives a message if the folder contains other files
+  /// @throws MillraceException CONFIGURATION if the folder can't be a home
   public static void prepare(Path folder, Consumer<String> warn) {
     HomeFiles.makePrivateFolder(folder);
     String[] names = folder.toFile().list();
-    // After the listing, because another command may be making the home.
+    // Check this after listing the folder, because another command may be creating the home.
     if (names == null
         || DataFolders.at(folder).isPresent()
         || Files.exists(folder.resolve("lock"))) {

@@ -18,9 +18,9 @@ final class HomeLock implements AutoCloseable {
     this.lock = lock;
   }
 
-  /// Takes the lock.
+  /// Takes the lock without waiting.
   ///
-  /// @return empty when another process, or this one, has it
+  /// @return empty if another process, or this process, already holds the lock
   /// @throws MillraceException ACCESS_DENIED, READ_ONLY, IO_ERROR
   static Optional<HomeLock> acquire(Path file) {
     try {
@@ -32,8 +32,8 @@ final class HomeLock implements AutoCloseable {
 
   /// Waits for the lock.
   ///
-  /// @param goOn asked again and again whether to continue waiting
-  /// @return empty when `goOn` said to stop waiting
+  /// @param goOn polled to decide whether to keep waiting
+  /// @return empty if `goOn` returned false
   /// @throws MillraceException ACCESS_DENIED, READ_ONLY, IO_ERROR, INTERRUPTED
   static Optional<HomeLock> await(Path file, BooleanSupplier goOn) {
     try {

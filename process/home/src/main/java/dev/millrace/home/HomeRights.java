@@ -15,11 +15,12 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Checks whether this process may read and write all files of a home. When another user has opened
-/// the home once (root, by `sudo`), it has files of that user. Without this check, later failures
-/// because of them would look like damage.
+/// Checks that this process has permission to read and write all files in a home. If another user
+/// has ever opened the home, such as root through `sudo`, some files belong to that user. Without
+/// this check, the resulting failures would look like corruption.
 public final class HomeRights {
-  /// Folders in a home that are not checked, because their files cause no such failures.
+  /// Folders that are not checked, because wrong permissions in them can't be mistaken for
+  /// corruption.
   private static final Set<String> LEFT_OUT = Set.of("sandbox", "programs", "plugins");
 
   /// Files that a node only reads.
@@ -37,7 +38,7 @@ public final class HomeRights {
     check(folder, name -> !name.equals(HomeFolderCheck.LOST_AND_FOUND));
   }
 
-  /// Checks the files of a home, except those that a person keeps beside Millrace's own.
+  /// Checks Millrace's own files in a home, and ignores other files that the user keeps there.
   static void checkHome(Path folder) {
     check(folder, HomeFolderCheck::isOwn);
   }
@@ -114,9 +115,9 @@ public final class HomeRights {
     }
   }
 
-  /// The failure for a file of a home or disk without the necessary permissions.
+  /// Returns the exception for a file in a home or disk that lacks the necessary permissions.
   ///
-  /// @param folder the home or disk, which belongs to this user
+  /// @param folder the home or disk, which belongs to the current user
   private static MillraceException denied(Path folder, Path file, IOException cause) {
     String user = user();
     String owner = owner(file);
@@ -145,9 +146,8 @@ public final class HomeRights {
         ErrorCode.ACCESS_DENIED, "file " + file + ": permission denied: " + why, cause);
   }
 
-  // Java knows no name where the system has none for this user, as in containers; the owner of a
-  // file
-  // is a number then.
+  // If the system has no name for this user, as is common in containers, Java reports "?". File
+  // owners are then shown as numbers, so use this process's numeric owner too.
   private static String user() {
     String name = System.getProperty("user.name");
     return name.equals("?") ? owner(Path.of("/proc/self")) : name;

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class HomeTime implements Clock {
   private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
 
-  /// The file is written when the time has advanced by this much. A time that is missing in the
-  /// file only makes data expire later.
+  /// The file is rewritten each time this much time has passed. Time that wasn't saved only makes
+  /// data expire later.
   private static final long SAVED_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
   private static final Pattern FORM =
@@ -51,7 +51,8 @@ public final class HomeTime implements Clock {
   private final Clock clock;
   private final IntSupplier format;
 
-  /// This lock is held while the disk is written, so that a hung disk does not stop [#observe].
+  /// Held while the file is written. It is a separate lock so that a hung disk doesn't block
+  /// [#observe].
   private final Object saving = new Object();
 
   @GuardedBy("this")

@@ -9,17 +9,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// The process that holds the lock on a file. Linux provides this, so the holder need not write it
-/// down. Only waiting processes ask for it.
+/// The process that holds a file lock. Linux reports this in `/proc/locks`, so the holder doesn't
+/// have to record it, and only waiting processes pay for the lookup.
 ///
-/// @param pid the process id
+/// @param pid the process ID
 /// @param command the command line, if the system shows it
 public record LockHolder(long pid, String command) {
   private static final Path LOCKS = Path.of("/proc/locks");
   private static final String MAIN = "dev.millrace.node.Main";
   private static final int SHOWN_CHARS = 60;
 
-  /// The possible holders of the lock on `file`. Empty when the system doesn't tell it.
+  /// Returns the possible holders of the lock on `file`, or an empty list if the system doesn't
+  /// reveal them.
   static List<LockHolder> of(Path file) {
     try {
       Object inode = Files.getAttribute(file, "unix:ino");
@@ -33,9 +34,10 @@ public record LockHolder(long pid, String command) {
     }
   }
 
-  /// The process id in a line such as `2: POSIX ADVISORY WRITE 24674 fe:00:2150398 0 EOF`. A
-  /// process that waits for a lock has `->` after the first number. The device before the inode is
-  /// not always the device of the file, so the process is checked as well.
+  /// Extracts the process ID from a line such as `2: POSIX ADVISORY WRITE 24674 fe:00:2150398 0
+  /// EOF`. Lines for waiting processes have `->` after the first number, and are ignored. The
+  /// device before the inode doesn't always match the file's device, so the caller checks the
+  /// process as well.
   static Optional<Long> pidOf(String line, String inode) {
     String[] words = line.trim().split("\\s+", -1);
     if (words.length < 6 || !words[1].equals("POSIX") || !words[5].endsWith(":" + inode)) {
@@ -58,8 +60,8 @@ public record LockHolder(long pid, String command) {
     }
   }
 
-  /// The command that a person typed, from a process's command line, in which a zero follows each
-  /// word. Empty when the process is not Millrace.
+  /// Recovers the command that the user typed from a process's NUL-separated command line. Returns
+  /// empty if the process isn't Millrace.
   static Optional<String> command(String commandLine) {
     List<String> words = new ArrayList<>(Arrays.asList(commandLine.split("\0", -1)));
     int main = words.indexOf(MAIN);

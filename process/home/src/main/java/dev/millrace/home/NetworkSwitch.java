@@ -23,9 +23,11 @@ public final class NetworkSwitch {
 
   /// The servers of the running node.
   public interface Servers {
-    /// Listens on all interfaces and uses `address` in links, or only on loopback if it is absent.
+    /// Listens on all interfaces and uses `address` in links. If `address` is empty, listens only
+    /// on loopback.
     ///
-    /// @param renewCertificate whether to replace a self-signed certificate that lacks the address
+    /// @param renewCertificate whether to replace a self-signed certificate that doesn't cover the
+    ///   address
     void listenOnNetwork(Optional<String> address, boolean renewCertificate);
   }
 
@@ -40,7 +42,7 @@ public final class NetworkSwitch {
   @GuardedBy("this")
   private Optional<String> active = Optional.empty();
 
-  /// Reads nothing yet.
+  /// Creates the switch without reading its saved state.
   ///
   /// @param switchable false if the settings decide where the node listens
   /// @param addresses returns the machine's current network addresses, the preferred one first
@@ -54,8 +56,8 @@ public final class NetworkSwitch {
     return switchable;
   }
 
-  /// The address for links, or empty if the switch is off. If the machine has lost the chosen
-  /// address, for example to DHCP, this is its first current one.
+  /// Returns the address for links, or empty if the switch is off. If the machine no longer has the
+  /// saved address, for example because DHCP changed it, its first current address is returned.
   public Optional<String> savedAddress() {
     if (!switchable) {
       return Optional.empty();
@@ -74,8 +76,8 @@ public final class NetworkSwitch {
     }
   }
 
-  /// Applies the saved position to servers that have started on loopback. If that fails, they stay
-  /// there, so that an administrator can still sign in.
+  /// Applies the saved state to servers that have started on loopback. If that fails, they stay on
+  /// loopback, so that an administrator can still sign in.
   public synchronized void attach(Servers started) {
     servers = started;
     try {
@@ -85,9 +87,9 @@ public final class NetworkSwitch {
     }
   }
 
-  /// Turns the switch on. If this fails, the switch keeps its position.
+  /// Turns network access on. If this fails, the previous state is kept.
   ///
-  /// @param wanted the address for links; absent for the machine's first one
+  /// @param wanted the address for links, or empty to use the machine's first address
   public synchronized void enable(Optional<String> wanted) {
     requireSwitchable();
     List<String> current = addresses.get();

@@ -13,12 +13,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// The address of the node that runs on a home. The home's file `node` has its process id and
-/// addresses.
+/// The process ID and addresses of the node that is running on a home, as stored in the home's
+/// `node` file.
 ///
-/// @param pid its process id
-/// @param address of its API; with `https` only when plain HTTP is off
-/// @param s3 of its S3 endpoint; absent for a node of release 0.2
+/// @param pid the node's process ID
+/// @param address the API's address, which uses `https` only if plain HTTP is off
+/// @param s3 the S3 endpoint's address, or empty for a node of release 0.2
 public record RunningNode(long pid, URI address, Optional<URI> s3) {
 
   /// The file with the API's token.
@@ -31,9 +31,9 @@ public record RunningNode(long pid, URI address, Optional<URI> s3) {
     return folder.resolve("socket");
   }
 
-  /// How commands call this node, which runs on the home in `folder`.
+  /// Returns the connection details for this node, which runs on the home in `folder`.
   ///
-  /// @param own whether that is the caller's home
+  /// @param own whether `folder` is the caller's own home
   public Gateway gateway(Path folder, boolean own) {
     BearerToken token = BearerToken.read(tokenFile(folder));
     TlsChoice tls =
@@ -48,8 +48,9 @@ public record RunningNode(long pid, URI address, Optional<URI> s3) {
         pid + " " + address + s3.map(url -> " " + url).orElse("") + "\n");
   }
 
-  /// Deletes the file of a killed node, so that no command looks for that node. Only the process
-  /// that has the home open may call this. A file with other contents is not deleted.
+  /// Deletes the `node` file that a killed node left behind, so that no command tries to reach that
+  /// node. Only the process that has the home open may call this. A file that can't be parsed is
+  /// left alone.
   static void forgetDead(Path folder) {
     try {
       if (find(folder).isEmpty()) {
@@ -61,13 +62,13 @@ public record RunningNode(long pid, URI address, Optional<URI> s3) {
     retract(folder);
   }
 
-  /// Deletes the file.
+  /// Deletes the `node` file, so that commands no longer find the node.
   public static void retract(Path folder) {
     HomeFiles.remove(folder.resolve("node"));
   }
 
-  /// The node in the file of the home in `folder`. The node may have died. The next process that
-  /// opens the home then deletes the file.
+  /// Reads the `node` file of the home in `folder`. The node may have died, in which case the next
+  /// process that opens the home deletes the file.
   public static Optional<RunningNode> find(Path folder) {
     Path file = folder.resolve("node");
     Optional<String> line = read(file);
@@ -89,7 +90,7 @@ public record RunningNode(long pid, URI address, Optional<URI> s3) {
     }
   }
 
-  /// Whether its process exists, as far as this process can see.
+  /// Returns whether the node's process exists and is visible to this process.
   public boolean alive() {
     // On Linux this is faster than asking the JDK.
     return Files.exists(Path.of("/proc", Long.toString(pid)))

@@ -20,34 +20,37 @@ import java.util.concurrent.TimeUnit;
 ///
 /// If the clock is corrected during the wait, the jump never affects the settled time.
 ///
-/// @param settledMillis the time, since 1970
-/// @param clockMillis what the clock showed at that moment
-/// @param jumpMillis the least by which the clock has been ahead since its jump; negative when it
-///   is behind
-/// @param lastedMillis for how long it has been so
+/// @param settledMillis the settled time, in milliseconds since 1970
+/// @param clockMillis the system clock's reading at that moment
+/// @param jumpMillis the smallest offset of the clock from the settled time since the jump;
+///   negative if the clock is behind
+/// @param lastedMillis how long the jump has persisted
 record SettledTime(long settledMillis, long clockMillis, long jumpMillis, long lastedMillis) {
-  /// Two clocks are not read at the same moment, so this difference is no jump.
+  /// Differences up to this size don't count as jumps, because two clocks can't be read at the same
+  /// instant.
   static final long JITTER_MILLIS = 1000;
 
   private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
 
-  /// The state when a clock is first seen at its distance from the settled time.
+  /// Returns the state in which the clock's offset from the settled time has just been observed for
+  /// the first time.
   static SettledTime of(long settledMillis, long clockMillis) {
     return Math.abs(clockMillis - settledMillis) <= JITTER_MILLIS
         ? new SettledTime(clockMillis, clockMillis, 0, 0)
         : new SettledTime(settledMillis, clockMillis, clockMillis - settledMillis, 0);
   }
 
-  /// The state when the clock shows `nowMillis`.
+  /// Returns the next state, in which the clock shows `nowMillis`.
   ///
-  /// @param passedMillis since this state; unknown after a reboot
+  /// @param passedMillis the measured time since this state, or empty after a reboot
   SettledTime at(long nowMillis, OptionalLong passedMillis) {
     SettledTime seen = of(settledMillis + passedMillis.orElse(0), nowMillis);
     if (jumpMillis == 0 || Long.signum(seen.jumpMillis) != Long.signum(jumpMillis)) {
       return seen;
     }
     long jump = Math.abs(seen.jumpMillis) < Math.abs(jumpMillis) ? seen.jumpMillis : jumpMillis;
-    // Without the clock's own word, a machine that runs only briefly would never catch up.
+    // After a reboot, trust the clock for the elapsed time. Otherwise a machine that only runs
+    // briefly would never catch up.
     long lasted = lastedMillis + passedMillis.orElse(Math.max(0, nowMillis - clockMillis));
     boolean plausible = jump > 0 || nowMillis >= Clock.FIRST_PLAUSIBLE_MILLIS;
     return plausible && lasted >= Math.min(Math.abs(jump), DAY_MILLIS)

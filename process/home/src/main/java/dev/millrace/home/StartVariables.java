@@ -19,12 +19,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// What the environment of `millrace up` asks for, in variables of Millrace and of MinIO. See
-/// decision 170.
+/// The configuration that `millrace up` reads from Millrace's and MinIO's environment variables.
+/// See decision 170.
 ///
-/// @param inPlaceOfMinio the folder that `minio server` was given, when the image was started so
-/// @param settings by their paths in `millrace.toml`
-/// @param ignored the names of MinIO's variables that are not obeyed
+/// @param inPlaceOfMinio the folder passed to `minio server`, if the container image was started
+///   with that command
+/// @param settings setting values, keyed by their paths in `millrace.toml`
+/// @param ignored the names of MinIO variables that are set but have no effect
 public record StartVariables(
     Optional<Path> inPlaceOfMinio,
     Optional<RootKey> root,
@@ -43,15 +44,16 @@ public record StartVariables(
   /// Where the root key comes from.
   public enum Origin {
     ROOT_USER,
-    /// `MINIO_ACCESS_KEY`, under which applications keep their own keys too.
+    /// The key comes from `MINIO_ACCESS_KEY`, a variable that applications also use for their own
+    /// keys.
     ACCESS_KEY,
-    /// No variable: it is the key that everyone knows.
+    /// No variable is set, so MinIO's publicly known default key is used.
     MINIO_DEFAULT
   }
 
-  /// The key of the administrator.
+  /// The administrator's S3 key.
   ///
-  /// @param variables their names, for messages
+  /// @param variables the names of the variables that supplied the key, for messages
   public record RootKey(String accessKey, String secretKey, String variables, Origin origin) {
     @Override
     public String toString() {
@@ -119,7 +121,8 @@ public record StartVariables(
             it -> new RootKey(user.text, it.text, user.variable + " and " + it.variable, origin)));
   }
 
-  /// As at MinIO, a file comes before a plain value.
+  /// Finds a variable's value. As in MinIO, the `_FILE` variant takes precedence over the plain
+  /// variable.
   private static Optional<Found> find(
       Map<String, String> unread, List<String> prefixes, String name) {
     return prefixes.stream()
@@ -178,7 +181,8 @@ public record StartVariables(
     }
   }
 
-  /// The end of a variable's name is the name of its target. Without one, that is `_`.
+  /// Reads MinIO's webhook variables. A variable's suffix is the name of its target, which is `_`
+  /// if there is no suffix.
   private static List<SetEventTarget> webhooks(Map<String, String> unread) {
     List<SetEventTarget> targets = new ArrayList<>();
     for (Map.Entry<String, String> variable : new TreeMap<>(unread).entrySet()) {
@@ -201,8 +205,9 @@ public record StartVariables(
     return targets;
   }
 
-  /// In the place of MinIO its defaults hold, and no host name but those of `MINIO_DOMAIN` means a
-  /// bucket. Elsewhere the two URLs may be meant for another program.
+  /// Converts MinIO's variables to settings. When Millrace stands in for MinIO, MinIO's defaults
+  /// apply, and only the domains in `MINIO_DOMAIN` are used for virtual-hosted buckets. Otherwise
+  /// the two URL variables are ignored, because they may be meant for another program.
   private static Map<String, String> settings(Map<String, String> unread, boolean ofMinio) {
     Map<String, String> settings = new TreeMap<>();
     if (ofMinio) {
@@ -221,7 +226,7 @@ public record StartVariables(
         .ifPresent(it -> settings.put("s3.cors-origins", it));
     String domains = unread.getOrDefault("MINIO_DOMAIN", "");
     if (domains.matches("[\\w.-]+( *, *[\\w.-]+)*")) {
-      // At MinIO, `minio.DOMAIN` is the server itself and no bucket.
+      // In MinIO, `minio.DOMAIN` refers to the server itself, not to a bucket.
       String names = domains.replaceAll("[\\w.-]+", "$0,minio.$0");
       settings.put("s3.domains", ofMinio ? names : S3Config.AUTO + "," + names);
       unread.remove("MINIO_DOMAIN");

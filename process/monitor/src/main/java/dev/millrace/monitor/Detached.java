@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Starts the node of a home so that it outlives the terminal. It writes to `logs/output.log`, and
-/// what it writes there during its start is shown.
+/// Starts a home's node in the background, so that it outlives the terminal. The node writes to
+/// `logs/output.log`, and its startup output is copied from there to the terminal.
 public final class Detached {
   /// The beginning of the last line that a node prints when it has started.
   public static final String LAST_LINE = "Its log is ";
 
-  /// The beginning of the line with which it says that it can't finish its start alone.
+  /// The beginning of the line that a node prints when it needs other masters to finish starting.
   public static final String WAITING_LINE = "waiting for a quorum of the masters at ";
 
   private static final Duration PAUSE = Duration.ofMillis(50);
@@ -39,13 +39,13 @@ public final class Detached {
     this.output = new Output(home);
   }
 
-  /// Returns 0 when the node runs, or is a member that waits for its cluster, and else its exit
-  /// status
+  /// Starts the node. Returns 0 once it is running, or once an existing member is waiting for its
+  /// cluster. Otherwise returns the node's exit status.
   int start(List<String> options, StopSignal stop) {
     List<String> command = new ArrayList<>(List.of("setsid"));
     command.addAll(Launcher.of(terminal.context(), Map.of()).command("up", home, options));
-    // A node that founds or joins a cluster has its masters, even if it is slow enough to say that
-    // it waits for them.
+    // Only an existing member may be left waiting. A node that is founding or joining a cluster can
+    // reach its masters, even if it is slow enough to print the waiting message.
     boolean member = Files.exists(home.resolve("gateways"));
     output.bound();
     shownBytes = output.file().toFile().length();
@@ -73,7 +73,7 @@ public final class Detached {
     }
   }
 
-  /// Shows the lines that are complete, and returns them.
+  /// Prints the complete lines that were added since the last call, and returns them.
   private Stream<String> showNewLines() throws IOException {
     byte[] bytes;
     try (InputStream in = Files.newInputStream(output.file())) {
@@ -89,7 +89,7 @@ public final class Detached {
       terminal.err().write(bytes, 0, end);
       terminal.err().flush();
     } catch (IOException _) {
-      // A reader such as `head` has seen enough. The node must go on.
+      // A reader such as `head` has closed the pipe. The node must keep running.
     }
     return new String(bytes, 0, end, UTF_8).lines();
   }

@@ -25,9 +25,10 @@ import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Starts and stops gateways as [GatewayDemand] decides. Each is a node with only that role, and
-/// with the home `gateway-N` in the monitor's folder. It joins when it is needed and is removed
-/// afterwards, so that the cluster does not miss it. Not thread-safe.
+/// Starts and stops additional gateways as [GatewayDemand] decides. Each is a node with only the
+/// gateway role, whose home is `gateway-N` in the monitor's folder. It joins the cluster when
+/// needed and is removed afterwards, so that the cluster doesn't report it as lost. Not
+/// thread-safe.
 final class ExtraGateways {
   private static final Duration TOKEN_LIFETIME = Duration.ofMinutes(10);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
@@ -132,7 +133,8 @@ final class ExtraGateways {
     nodes.add(new WatchedNode(home, () -> launcher.up(home, options), true));
   }
 
-  /// The cluster is told first: that step can fail, and is then tried again.
+  /// Removes a gateway from the cluster and then stops it. The removal comes first because it can
+  /// fail, in which case it is retried later.
   private void retire(Path home) {
     Optional<NodeId> id = member(home).map(Member::id);
     try (RemoteMillrace millrace = HomeApi.connect(given)) {

@@ -6,21 +6,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Decides when a machine gets a further gateway, and when one of those stops. Not thread-safe.
+/// Decides when to start an additional gateway on a machine, and when to stop one. Not thread-safe.
 final class GatewayDemand {
-  /// More sessions than this for each gateway call for another one.
+  /// Another gateway is added when the average number of sessions per gateway exceeds this.
   static final int SESSIONS = 64;
 
-  /// A further gateway stops after this time without a session.
+  /// An additional gateway is stopped after this long without a session.
   static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
 
-  /// One gateway of the machine.
+  /// A gateway on this machine.
   ///
-  /// @param extra whether the monitor made it, and so may stop it
-  /// @param sessions 0 when it does not answer
+  /// @param extra whether the monitor created the gateway, and so may stop it
+  /// @param sessions the number of sessions, or 0 if the gateway doesn't respond
   record Gateway(Path home, boolean extra, int sessions) {}
 
-  /// What to do.
+  /// The action that the monitor should take.
   sealed interface Change {
     record None() implements Change {}
 

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Starts other processes of Millrace, by the script that started this one.
+/// Starts other Millrace processes, using the launcher script that started this process.
 ///
-/// @param variables added to their environment
-/// @param settings given to each of them
+/// @param variables added to each process's environment
+/// @param settings passed to each process with `--set`
 record Launcher(String script, Map<String, String> variables, Map<String, String> settings) {
   /// The settings of a node that shares its machine with others.
   static final Map<String, String> FREE_PORTS =
@@ -28,7 +28,7 @@ record Launcher(String script, Map<String, String> variables, Map<String, String
           "cluster.raft-port",
           "0");
 
-  /// @throws MillraceException CONFIGURATION when no script started this process
+  /// @throws MillraceException CONFIGURATION if this process wasn't started by the launcher script
   static Launcher of(Terminal.ProcessContext context, Map<String, String> variables) {
     String script =
         context
@@ -47,7 +47,7 @@ record Launcher(String script, Map<String, String> variables, Map<String, String
     return new Launcher(script, variables, all);
   }
 
-  /// The words of a command on a home.
+  /// Returns the command line that runs a Millrace command on a home.
   List<String> command(String name, Path home, List<String> arguments) {
     List<String> words = new ArrayList<>(List.of(script, name, "--home", home.toString()));
     settings.forEach((key, value) -> words.addAll(List.of("--set", key + "=" + value)));

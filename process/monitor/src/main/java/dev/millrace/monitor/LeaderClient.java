@@ -11,11 +11,11 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Calls the leading master with the certificate and the map that a node keeps in its home. That
-/// works while the node is down, and the monitor needs no identity of its own. After a failure it
-/// tries the next home. Not thread-safe.
+/// Calls the leader using the certificate and cluster map stored in a node's home. This works while
+/// that node is down, and means that the monitor needs no identity of its own. After a failure, the
+/// next home is tried. Not thread-safe.
 final class LeaderClient implements Siblings.Leader, AutoCloseable {
-  /// Long enough to get past two masters that do not answer.
+  /// Long enough to try two unresponsive masters and still reach a third.
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   private final List<Path> homes;

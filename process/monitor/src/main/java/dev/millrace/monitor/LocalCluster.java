@@ -32,14 +32,15 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Brings a cluster on this machine up. It starts the homes that are members, or founds the
-/// cluster. The other homes start at the same time, and then join. When all are open, monitors
-/// adopt them. Not thread-safe.
+/// Starts a cluster on this machine for `millrace local`. It starts the existing members, or founds
+/// a new cluster. The remaining nodes start at the same time and then join. Once all nodes are
+/// open, monitors adopt them. Not thread-safe.
 final class LocalCluster {
   private static final Duration POLL = Duration.ofMillis(200);
 
-  /// What is missing is told after this time, and then again. Polls are not counted, because a
-  /// gateway without a leader searches for one for several seconds before it answers.
+  /// The interval between messages that say what the command is waiting for. It is measured in time
+  /// rather than polls, because a gateway searches for a missing leader for several seconds before
+  /// responding.
   private static final Duration BETWEEN_REMARKS = Duration.ofSeconds(10);
 
   private static final Duration TOKEN_LIFETIME = Duration.ofMinutes(10);
@@ -76,8 +77,9 @@ final class LocalCluster {
     ConfigReader.readMonitor(file, request.settings());
   }
 
-  /// Runs until the end is asked for. Other commands wait while the file `starting` names a living
-  /// process. They need no monitors.
+  /// Starts the cluster and runs until shutdown is requested. Other commands wait while the
+  /// `starting` file contains the ID of a live process. They don't need the monitors, so the file
+  /// is removed before those start.
   void run(Consumer<List<LocalNode>> ready) {
     Path starting = request.home().resolve(LocalProcesses.NAME).resolve("starting");
     HomeFiles.writeAtomically(starting, ProcessHandle.current().pid() + "\n");
@@ -174,7 +176,7 @@ final class LocalCluster {
         }));
   }
 
-  /// Asks until there is an answer, or a failure that does not pass by itself.
+  /// Retries a call until it succeeds or fails with a non-retryable error.
   private <T> T await(Function<ClusterAdmin, T> question) {
     long silentSinceNanos = clock.nanoTime();
     while (true) {
@@ -198,7 +200,8 @@ final class LocalCluster {
     }
   }
 
-  /// What the first master says, when most of them could not open its catalog.
+  /// If a majority of the masters couldn't open their catalogs, returns the reason that the first
+  /// of them logged.
   private Optional<String> whyNoMasterRuns() {
     List<String> reasons =
         nodes.keySet().stream()
@@ -209,7 +212,8 @@ final class LocalCluster {
         : Optional.empty();
   }
 
-  /// The cluster starts without an old member that fails, for example one that was removed.
+  /// Drops nodes that have exited. The cluster starts without an existing member that fails, such
+  /// as one that was removed, but any other failure is fatal.
   private void dropEnded() {
     Map.copyOf(nodes)
         .forEach((home, process) -> {

@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The folders and processes of a cluster on one machine. Closing ends all of them. Thread-safe.
+/// Manages the folders and processes of a cluster on one machine. Closing this object stops all the
+/// processes. Thread-safe.
 ///
 /// ```
 /// local/1 … N       the homes of the nodes
@@ -26,7 +27,7 @@ final class LocalProcesses implements AutoCloseable {
 
   private static final String JAVA_OPTIONS = "MILLRACE_JAVA_OPTS";
 
-  /// Together less than the time that a command has to end.
+  /// This timeout and `KILL_TIMEOUT` must add up to less than the time that a command has to exit.
   private static final Duration STOP_TIMEOUT = Duration.ofMillis(1100);
 
   private static final Duration KILL_TIMEOUT = Duration.ofMillis(300);
@@ -66,7 +67,8 @@ final class LocalProcesses implements AutoCloseable {
     return homes().stream().map(this::machine).distinct().toList();
   }
 
-  /// Nodes are dealt out in turn, so that the masters, which come first, lie on different machines.
+  /// Returns the simulated machine of a node. Nodes are assigned round-robin, so that the masters,
+  /// which come first, are on different machines.
   String machine(Path home) {
     return "m" + (homes().indexOf(home) % request.machines() + 1);
   }
@@ -88,7 +90,8 @@ final class LocalProcesses implements AutoCloseable {
             ProcessBuilder.Redirect.PIPE);
   }
 
-  /// Starts a monitor by its script, as a sibling does later.
+  /// Writes a monitor's `start` script and runs it. Siblings later use the same script to restart
+  /// the monitor.
   ProcessHandle startMonitor(String machine) {
     Path home = folder.resolve(machine);
     Output output = new Output(monitorFolder(machine));
@@ -127,8 +130,9 @@ final class LocalProcesses implements AutoCloseable {
     return "'" + word.toString().replace("'", "'\\''") + "'";
   }
 
-  /// What was restarted is not a child of this process, and is found by its lock. A process that
-  /// has no lock yet ends by its [ParentWatchdog].
+  /// Stops all processes. Restarted processes aren't children of this one, so they are found
+  /// through their locks. A process that doesn't hold its lock yet is stopped by its
+  /// [ParentWatchdog].
   @Override
   public void close() {
     List<ProcessHandle> all = new ArrayList<>();

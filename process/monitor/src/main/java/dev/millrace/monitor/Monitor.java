@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The loops of a monitor. Its own nodes, its siblings and its further gateways each have a thread,
-/// so that nodes are restarted on time while the cluster does not answer.
+/// Runs a monitor's loops. Separate threads watch its own nodes, its siblings (the monitors on
+/// other machines) and its additional gateways, so that nodes are restarted promptly even while the
+/// cluster isn't responding.
 final class Monitor {
   /// The name of the command, and of its folder in the home.
   static final String NAME = "monitor";
@@ -30,8 +31,8 @@ final class Monitor {
   private static final Duration NODES_EVERY = Duration.ofMillis(250);
   private static final Duration CALLS_EVERY = Duration.ofSeconds(1);
 
-  /// The wait for the leader at the end, and then for the nodes. A command has less than two
-  /// seconds to end. A node that takes longer ends by itself.
+  /// How long shutdown waits for the leader, and then again for the nodes. A command must exit
+  /// within two seconds. A node that needs longer finishes stopping on its own.
   private static final Duration LAST_REPORT_TIMEOUT = Duration.ofMillis(700);
 
   private static final Logger LOG = LoggerFactory.getLogger(Monitor.class);
@@ -61,7 +62,8 @@ final class Monitor {
     this.clock = clock;
   }
 
-  /// Runs until the end is asked for. After a failure the nodes go on, for the next monitor.
+  /// Runs until shutdown is requested. If the monitor fails, its nodes keep running, and the next
+  /// monitor adopts them.
   void run(ShutdownSignal shutdown) {
     LogSetup.toFile(folder);
     LogSetup.toStandardError();
@@ -81,14 +83,15 @@ final class Monitor {
                   new ExtraGateways(folder, nodes, launcher, config, clock)::step));
     }
     repeat(shutdown, NODES_EVERY, this::step);
-    // The leading master may be one of these nodes, so it is told first.
+    // Let the final report finish first, because the leader may be one of these nodes.
     Waits.uninterrupted(() -> reporter.join(LAST_REPORT_TIMEOUT));
     Processes.stop(
         nodes.stream().flatMap(node -> node.release().stream()).toList(), LAST_REPORT_TIMEOUT);
     LOG.info("event=monitor-stopped nodes={}", nodes.size());
   }
 
-  /// In an empty folder, `up` would make a new store that is not a part of the cluster.
+  /// Starts the node of an existing home. In an empty folder, `up` would create a new store outside
+  /// the cluster.
   private ProcessHandle start(Path home) {
     if (!Files.exists(home.resolve("home"))) {
       throw new MillraceException(

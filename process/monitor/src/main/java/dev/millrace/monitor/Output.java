@@ -15,10 +15,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// The file `logs/output.log` of a folder, to which a process writes. With a pipe, the process
-/// would lose its output when the monitor dies.
+/// A folder's `logs/output.log` file, which receives a child process's output. A file is used
+/// instead of a pipe, so that the output isn't lost if the monitor dies.
 record Output(Path folder) {
-  /// A longer file is emptied. The lines of a node's log are in `millrace.log`, too.
+  /// The size above which the file is truncated. A node's log lines are also stored in
+  /// `millrace.log`.
   static final long MAX_BYTES = ByteUnits.MIB;
 
   private static final int TAIL_BYTES = 4096;
@@ -65,7 +66,7 @@ record Output(Path folder) {
     }
   }
 
-  /// The last line that is not blank; `(none)` without one.
+  /// Returns the last non-blank line, or `(none)` if there isn't one.
   String lastLine() {
     String tail = tail();
     return tail.isEmpty()
@@ -73,7 +74,7 @@ record Output(Path folder) {
         : Text.printable(tail.substring(tail.lastIndexOf('\n') + 1), LINE_CHARS);
   }
 
-  /// The reason in the last line of the log with this event.
+  /// Returns the `reason` field of the most recent log line for an event.
   Optional<String> lastReason(String event) {
     return Pattern.compile("event=" + event + " reason=\"(.*)\"")
         .matcher(tail())

@@ -5,7 +5,7 @@ import dev.millrace.cli.command.ExitStatus;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Ends a node or a monitor when the `millrace local` that it belongs to has ended, even by `kill
+/// Stops a node or monitor when the `millrace local` process that owns it exits, even through `kill
 /// -9`.
 public final class ParentWatchdog {
   /// The variable with the process id of `millrace local`.
@@ -15,7 +15,8 @@ public final class ParentWatchdog {
 
   private ParentWatchdog() {}
 
-  /// Begins to watch the owner. This process then ends as after SIGTERM.
+  /// Starts watching the owner. When the owner exits, this process shuts down as it would on
+  /// SIGTERM.
   public static void hold(long ownerPid) {
     Optional<ProcessHandle> owner = ProcessHandle.of(ownerPid);
     Thread.ofPlatform()

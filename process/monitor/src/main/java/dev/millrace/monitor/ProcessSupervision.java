@@ -105,7 +105,8 @@ public final class ProcessSupervision implements Supervision {
     }
   }
 
-  /// Runs a command with the lock of its folder in the home.
+  /// Runs a command while holding the lock of its folder in the home, so that only one instance
+  /// runs.
   private static void alone(
       Path home, String command, Terminal terminal, Consumer<ShutdownSignal> action) {
     Login.requireNone(home);

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Finds and ends processes, also those that another process started.
+/// Finds and stops processes, including those that another process started.
 final class Processes {
   private static final Duration POLL = Duration.ofMillis(20);
 
@@ -23,8 +23,8 @@ final class Processes {
 
   private Processes() {}
 
-  /// Whether the process runs. To the JDK a process is alive until its parent has collected it, and
-  /// the first process of a container may never collect an orphan.
+  /// Returns whether a process is running and isn't a zombie. The JDK considers a process alive
+  /// until its parent reaps it, and a container's init process may never reap orphans.
   static boolean runs(ProcessHandle process) {
     // house: this runs several times a second, and a channel costs several times as much
     try (var file = new FileInputStream("/proc/" + process.pid() + "/stat")) {
@@ -35,7 +35,7 @@ final class Processes {
     }
   }
 
-  /// The process that has the lock of a folder, if it runs this command of Millrace.
+  /// Returns the process that holds a folder's lock, if it is running the given Millrace command.
   static Optional<ProcessHandle> holding(Path folder, String command) {
     return Home.holders(folder).stream()
         .filter(holder -> hasOpen(holder.pid(), folder.resolve("lock")))
@@ -45,7 +45,7 @@ final class Processes {
         .findFirst();
   }
 
-  /// Millrace's own unit of systemd that has started a process.
+  /// Returns the Millrace systemd unit that started a process, if any.
   static Optional<String> unit(ProcessHandle process) {
     try {
       return UNIT.matcher(Files.readString(about(process.pid()).resolve("cgroup")))
@@ -57,7 +57,8 @@ final class Processes {
     }
   }
 
-  /// Holders are found by the number of the file, which a home on another disk may have, too.
+  /// Checks that a process really has the file open. Lock holders are found by inode number, which
+  /// a file on another disk may share.
   private static boolean hasOpen(long pid, Path file) {
     try (Stream<Path> descriptors = Files.list(about(pid).resolve("fd"))) {
       return descriptors.anyMatch(descriptor -> isSame(descriptor, file));
@@ -78,13 +79,13 @@ final class Processes {
     return Path.of("/proc", Long.toString(pid));
   }
 
-  /// Asks processes to stop, and waits for them for a while.
+  /// Asks processes to stop, and waits up to `atMost` for them to exit.
   static void stop(List<ProcessHandle> processes, Duration atMost) {
     processes.forEach(ProcessHandle::destroy);
     await(processes, atMost);
   }
 
-  /// Kills processes, and waits for them for a while.
+  /// Kills processes, and waits up to `atMost` for them to exit.
   static void kill(List<ProcessHandle> processes, Duration atMost) {
     processes.forEach(ProcessHandle::destroyForcibly);
     await(processes, atMost);

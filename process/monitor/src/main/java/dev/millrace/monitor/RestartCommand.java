@@ -13,13 +13,15 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Restarts a sibling by the shell command of `monitor.restart-command`.
+/// Restarts the monitor of another machine by running the shell command in
+/// `monitor.restart-command`.
 record RestartCommand(String command, Output output) implements Siblings.Restart {
-  /// The variable with the lease's epoch, which the started monitor presents.
+  /// The environment variable with the restart lease's epoch, which the new monitor presents to the
+  /// leader.
   static final String LEASE = "MILLRACE_LEASE";
 
-  /// Another machine chooses its name and address. They must not mean anything to a shell, or look
-  /// like an option.
+  /// Matches safe machine names and addresses. They are supplied by another machine, so they must
+  /// not contain shell metacharacters or look like an option.
   private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}:_][\\p{L}\\p{N}:_.%-]*");
 
   private static final Logger LOG = LoggerFactory.getLogger(RestartCommand.class);

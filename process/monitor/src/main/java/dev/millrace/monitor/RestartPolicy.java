@@ -5,16 +5,16 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// Decides when a process that has ended is started again: after 1, 2, 4 … 60 seconds. A process
-/// that runs for a minute begins with one second again. Times are monotonic nanoseconds. Not
-/// thread-safe.
+/// Decides when to restart a process that has exited, backing off by 1, 2, 4 … 60 seconds. The
+/// delay resets to one second once the process has run for a minute. Times are monotonic
+/// nanoseconds. Not thread-safe.
 final class RestartPolicy {
   static final Duration STABLE_AFTER = Duration.ofSeconds(60);
 
-  /// This many ends in a row are a crash loop.
+  /// The number of consecutive exits that counts as a crash loop.
   private static final int LOOP_ENDS = 6;
 
-  /// The shortest period for which the ends of a loop are reported.
+  /// The shortest period that a crash loop message shows.
   private static final long LOOP_MINUTES = 2;
 
   private final Backoff backoff = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(60));

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// The request to end, from a person or from the system. Thread-safe.
+/// Signals that the user or the system has requested a shutdown. Thread-safe.
 final class ShutdownSignal implements AutoCloseable {
   private final CountDownLatch asked = new CountDownLatch(1);
   private final Terminal.Registration registration;
@@ -15,7 +15,8 @@ final class ShutdownSignal implements AutoCloseable {
     this.registration = interrupts.on(asked::countDown);
   }
 
-  /// Pauses, and tells whether the end was asked for. It returns at once when it was.
+  /// Waits up to `pause`, and returns whether shutdown was requested. Returns immediately if it
+  /// already was.
   boolean within(Duration pause) {
     try {
       return asked.await(pause.toNanos(), TimeUnit.NANOSECONDS);
@@ -29,7 +30,7 @@ final class ShutdownSignal implements AutoCloseable {
     Waits.uninterrupted(asked::await);
   }
 
-  /// Counts as a request, so that all threads that wait for one end.
+  /// Also signals a shutdown, so that all waiting threads finish.
   @Override
   public void close() {
     asked.countDown();

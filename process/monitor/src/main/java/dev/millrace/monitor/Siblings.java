@@ -15,12 +15,13 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Exchanges process tables with the other monitors, and restarts those that are silent. All of it
-/// goes through the leading master, so no monitor is restarted while there is no leader. Not
-/// thread-safe. See decision 30.
+/// Exchanges process tables with the monitors of other machines (*siblings*), and restarts those
+/// that have stopped reporting. All communication goes through the leader, so no monitor is
+/// restarted while there is no leader. Not thread-safe. See decision 30.
 final class Siblings {
-  /// A monitor restarts no sibling before it has had this many answers in a row. After a start of
-  /// everything, or a time without a leader, the others are on their way too.
+  /// The number of consecutive responses that a monitor needs from the leader before it restarts
+  /// any sibling. After a full cluster restart or a period without a leader, the siblings need time
+  /// to report too.
   static final int SETTLING_ANSWERS = 5;
 
   private static final Logger LOG = LoggerFactory.getLogger(Siblings.class);
@@ -32,7 +33,7 @@ final class Siblings {
 
   /// Restarts a sibling, without waiting for it.
   interface Restart {
-    /// After `atMost` the restart must do nothing more.
+    /// Starts the restart, which must have no further effects once `atMost` has passed.
     void begin(MonitorStatus sibling, Lease lease, Duration atMost);
   }
 
@@ -52,16 +53,17 @@ final class Siblings {
     this.clock = clock;
   }
 
-  /// Reports once, and acts on the answer.
+  /// Sends one report to the leader, and restarts silent siblings if necessary.
   ///
-  /// @throws MillraceException STALE_EPOCH when this monitor should not have been started
+  /// @throws MillraceException STALE_EPOCH if this monitor should not have been started
   void step(ProcessTable table) {
     List<MonitorStatus> silent =
         report(table).stream()
             .filter(sibling -> sibling.state() == MonitorStatus.State.SILENT)
             .toList();
     if (answers >= SETTLING_ANSWERS && restart.isPresent()) {
-      // One answer is not enough: a leader that has paused takes all monitors for silent.
+      // Require two responses in a row, because a leader that was paused sees all monitors as
+      // silent.
       silent.stream()
           .filter(silentBefore::contains)
           .forEach(sibling -> claim(sibling, restart.get()));
@@ -92,8 +94,9 @@ final class Siblings {
     }
   }
 
-  /// The lease counts from the sending of the request, and only two thirds of it are used. So this
-  /// monitor is done before another one can get it.
+  /// Acquires the lease for restarting a sibling, and starts the restart. The lease is timed from
+  /// when the request was sent, and only two thirds of it are used, so this monitor finishes before
+  /// another can acquire it.
   private void claim(MonitorStatus sibling, Restart action) {
     long sentNanos = clock.nanoTime();
     try {

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The process of one home. A node that runs already is adopted, so nodes go on while their monitor
-/// is replaced. Thread-safe.
+/// Supervises the node process of one home. A node that is already running is adopted, so nodes
+/// keep running while their monitor is replaced. Thread-safe.
 final class WatchedNode {
   private static final Logger LOG = LoggerFactory.getLogger(WatchedNode.class);
 
@@ -36,7 +36,7 @@ final class WatchedNode {
   @GuardedBy("this")
   private String lastEnd = "";
 
-  /// @param restart false when processes are only adopted
+  /// @param restart false to only adopt running processes, and never start one
   WatchedNode(Path home, Supplier<ProcessHandle> starter, boolean restart) {
     this.home = home;
     this.output = new Output(home);
@@ -48,7 +48,7 @@ final class WatchedNode {
     return home;
   }
 
-  /// Notices the end of the process, or starts one when that is due.
+  /// Checks whether the process has exited, or starts a new one if a start is due.
   synchronized void step(long nowNanos) {
     if (process == null) {
       try {
@@ -116,9 +116,9 @@ final class WatchedNode {
         home.toString(), state, process == null ? 0 : process.pid(), Math.max(0, starts - 1), note);
   }
 
-  /// Starts no process from now on.
+  /// Disables further restarts.
   ///
-  /// @return the process that the caller has to stop
+  /// @return the process that the caller must stop
   synchronized Optional<ProcessHandle> release() {
     restart = false;
     return Optional.ofNullable(process);

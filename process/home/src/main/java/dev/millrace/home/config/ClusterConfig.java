@@ -4,15 +4,15 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/// The settings that only a node of a cluster uses, as [ConfigKey] lists them.
+/// The settings that only cluster nodes use. [ConfigKey] describes each of them.
 ///
-/// @param electionTimeout the shortest time without a leader after which a master stands for
-///   election
-/// @param lostAfter a node that is silent for this long is lost
-/// @param repairAfter the copies of a node that is lost for this long are made again elsewhere
-/// @param repairBytesPerSecond for each node; 0 for no limit
-/// @param cachePercent of the home's file system, for the parts of popular files
-/// @param dataTls whether chunks travel under TLS; absent to decide by the address
+/// @param electionTimeout the minimum time without a leader before a master starts an election
+/// @param lostAfter how long a node can be unresponsive before it is considered lost
+/// @param repairAfter how long a node can be lost before its copies are rebuilt elsewhere
+/// @param repairBytesPerSecond the repair rate limit per node, or 0 for no limit
+/// @param cachePercent the share of the home's file system that may cache popular files
+/// @param dataTls whether chunks are transferred over TLS, or empty to decide from the node's
+///   address
 public record ClusterConfig(
     Listen listen,
     Duration electionTimeout,
@@ -21,10 +21,10 @@ public record ClusterConfig(
     long repairBytesPerSecond,
     int cachePercent,
     Optional<Boolean> dataTls) {
-  /// Where the node listens. What is absent was not set, and stays as it was at the last start. A
-  /// port of 0 is any free one.
+  /// The addresses and ports on which the node listens. An empty value wasn't set, and is taken
+  /// from the previous start. Port 0 means any free port.
   ///
-  /// @param advertise the address that other machines use, when it is not `bind`
+  /// @param advertise the address that other machines use, if it differs from `bind`
   public record Listen(
       Optional<String> bind,
       Optional<String> advertise,

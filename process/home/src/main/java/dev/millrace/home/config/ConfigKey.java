@@ -327,7 +327,7 @@ enum ConfigKey {
       return name().toLowerCase(Locale.ROOT);
     }
 
-    /// The unit after a number in a message.
+    /// Returns the unit suffix that follows a number in a message.
     String of() {
       return this == COUNT ? "" : " (" + display() + ")";
     }

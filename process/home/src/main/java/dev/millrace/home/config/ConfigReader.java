@@ -45,8 +45,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Reads `millrace.toml`. An unknown key, a wrong type or a value out of range is a failure, so the
-/// node does not start. The message names the key and its expected value.
+/// Reads `millrace.toml`. An unknown key, a wrong type or an out-of-range value keeps the node from
+/// starting, with a message that gives the key and the expected value.
 public final class ConfigReader {
   private static final int MAX_BYTES = (int) ByteUnits.MIB;
 
@@ -65,13 +65,13 @@ public final class ConfigReader {
     return read(file, Map.of());
   }
 
-  /// Reads the settings in `file`, with other values for some keys, for example `9101` for
+  /// Reads the settings in `file`, and applies the overrides in `settings`, such as `9101` for
   /// `api.port`. The entries of a list are separated by commas.
   public static NodeConfig read(Path file, Map<String, String> settings) {
     return of(file, settings).config();
   }
 
-  /// The settings of a monitor, from the same sources.
+  /// Reads a monitor's settings from `file`, and applies the overrides in `settings`.
   public static MonitorConfig readMonitor(Path file, Map<String, String> settings) {
     return of(file, settings).monitor();
   }
@@ -106,8 +106,8 @@ public final class ConfigReader {
     };
   }
 
-  /// The number in a text, or the text itself when it is not a number. The check of its key then
-  /// reports it.
+  /// Parses a number. Text that isn't a number is returned unchanged, so that validating its key
+  /// reports the error.
   private static JsonNode number(String text) {
     try {
       return LongNode.valueOf(Long.parseLong(text));
@@ -124,7 +124,8 @@ public final class ConfigReader {
                 "remove it; docs/reference/configuration.md lists the keys"));
   }
 
-  /// The tables of a file as they are written; none when it is missing.
+  /// Returns the file's TOML tables without validating them, or an empty object if the file is
+  /// missing.
   static ObjectNode tree(Path file) {
     return Files.exists(file) && new ConfigReader(file).load() instanceof ObjectNode tables
         ? tables

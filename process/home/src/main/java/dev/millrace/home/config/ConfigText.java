@@ -18,10 +18,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Turns a file, as editors save it and as people paste it, into the text that TOML allows. Strings
-/// keep their characters, and lines keep their numbers.
+/// Normalizes a configuration file to valid TOML text, tolerating the encodings that editors use
+/// and the stray characters in pasted text. The contents of strings and the line numbers are
+/// preserved.
 final class ConfigText {
-  /// A string or a comment, or else a character that TOML allows only inside of these.
+  /// Matches a string, a comment, or a character that TOML allows only inside strings and comments.
   private static final Pattern TOKEN =
       Pattern.compile(
           "(?s)\"{3}(?:[^\"\\\\]++|\\\\.|\"(?!\"\"))*+\"{3,5}|'{3}.*?'{3,5}"
@@ -29,7 +30,7 @@ final class ConfigText {
 
   private final BiFunction<String, String, MillraceException> wrong;
 
-  /// @param wrong makes the failure from a reason and a remedy
+  /// @param wrong creates an exception from a reason and a remedy
   ConfigText(BiFunction<String, String, MillraceException> wrong) {
     this.wrong = wrong;
   }
@@ -68,7 +69,8 @@ final class ConfigText {
     return start.matches("(feff|00).*") ? UTF_16BE : UTF_8;
   }
 
-  /// Every kind of space becomes a plain one. Invisible marks, such as that of the byte order, go.
+  /// Replaces any kind of space with a plain space, and removes invisible characters such as the
+  /// byte-order mark. Other non-ASCII characters outside strings and comments are errors.
   private String plain(String text, MatchResult token) {
     if (token.group("foreign") == null) {
       return token.group();

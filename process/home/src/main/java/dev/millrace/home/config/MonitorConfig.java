@@ -2,11 +2,13 @@ package dev.millrace.home.config;
 
 import java.util.Optional;
 
-/// The settings of a monitor, as [ConfigKey] lists them.
+/// The settings of a monitor. [ConfigKey] describes each of them.
 ///
-/// @param restartCommand a shell command that starts a sibling; absent when it restarts none
-/// @param fewestGateways of its machine, counting the nodes that it was given
-/// @param mostGateways it starts no gateway when its machine has this many
+/// @param restartCommand the shell command that restarts a sibling (the monitor of another
+///   machine), or empty to restart none
+/// @param fewestGateways the minimum number of gateways on the machine, including the nodes that
+///   the monitor was given
+/// @param mostGateways the number of gateways on the machine at which the monitor stops adding more
 public record MonitorConfig(Optional<String> restartCommand, int fewestGateways, int mostGateways) {
   /// The limit of `mostGateways`.
   public static final int MAX_GATEWAYS = 16;

@@ -9,24 +9,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The settings of a node, as [ConfigKey] lists them.
+/// The settings of a node. [ConfigKey] describes each of them.
 ///
 /// @param apiHost the address that `up` binds to
-/// @param apiPort 0 for any free port
-/// @param disks further folders for volumes, in addition to the home's own
-/// @param headRoomBytes kept free on every disk; 0 for the default share of the disk
-/// @param volumeBytes a volume is sealed at this size
-/// @param slots tasks that run at the same time; 0 for as many as suit the machine
-/// @param capacity what commands may reserve; 0 for what the machine has
-/// @param scratchFolder absent for the home
+/// @param apiPort the API's port, or 0 for any free port
+/// @param disks folders for volumes, in addition to the home's own
+/// @param headRoomBytes the space to keep free on every disk, or 0 for the default share
+/// @param volumeBytes the size at which a volume is sealed
+/// @param slots the number of concurrent tasks, or 0 to choose a number that suits the machine
+/// @param capacity the memory and cores that commands may reserve, where 0 means the default for
+///   the machine
+/// @param scratchFolder the folder for temporary files, or empty to use the home
 /// @param sandboxFolders folders that commands can read
-/// @param environmentCacheBytes the most that unused copies of environments may take
-/// @param scrubEvery every chunk is verified once in this time
+/// @param environmentCacheBytes the maximum size of unused copies of environments
+/// @param scrubEvery the period in which every chunk is verified once
 /// @param scrubBytesPerSecond the rate of scrubbing
 /// @param keepResults how long objects in `.results` and `.inputs` are kept
-/// @param backupEvery the interval at which the catalog's log is copied into volumes while it
-///   changes
-/// @param storeSettings the values of the [StoreSettings] that are set, by their keys
+/// @param backupEvery the interval at which new catalog log entries are copied into volumes
+/// @param storeSettings the values of the [StoreSettings] that are set, by key
 public record NodeConfig(
     String apiHost,
     int apiPort,
@@ -57,8 +57,8 @@ public record NodeConfig(
     return web.site().publicUrl(apiHost, apiPort);
   }
 
-  /// Returns the address that people should use for the S3 endpoint. A free port is not known in
-  /// advance, so the usual one stands for it.
+  /// Returns the S3 address to show to users. An automatically chosen port isn't known in advance,
+  /// so the default port is shown instead.
   public URI s3Url() {
     int port = web.s3().port().orElse(0);
     return web.s3Url(apiHost, port == 0 ? S3Config.USUAL_PORT : port);

@@ -8,10 +8,11 @@ import java.util.OptionalInt;
 
 /// The settings of the S3 endpoint.
 ///
-/// @param host absent for that of the API
-/// @param port absent when it is not set; 0 for any free port
-/// @param url the address that clients are given; absent to derive it
-/// @param domains in lower case, with [#AUTO] for the names of the node
+/// @param host the address to listen on, or empty to use the API's address
+/// @param port the port, which is empty if not set, or 0 for any free port
+/// @param url the address to give to clients, or empty to derive it
+/// @param domains the lowercase domains for virtual-hosted-style requests, where [#AUTO] stands for
+///   the node's own names
 public record S3Config(
     Optional<String> host,
     OptionalInt port,

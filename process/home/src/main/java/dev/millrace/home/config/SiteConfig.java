@@ -9,18 +9,18 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/// The settings for how people reach a gateway.
+/// The settings that control how users reach a gateway.
 ///
-/// @param console whether the pages for browsers are served
-/// @param certificate absent for the node's self-signed one
-/// @param signIn the checked values of the `SignInKey`s that are set, by path; some are secret
+/// @param console whether the web console is served
+/// @param certificate the certificate files, or empty to use the node's self-signed certificate
+/// @param signIn the validated values of the `SignInKey`s that are set, by path; some are secret
 public record SiteConfig(
     Site site,
     boolean console,
     Optional<KeyFiles> certificate,
     S3Config s3,
     Map<String, String> signIn) {
-  /// The URL of the S3 endpoint that listens at this port, beside an API at this host.
+  /// Returns the public URL of the S3 endpoint, given the API's host and the endpoint's port.
   public URI s3Url(String host, int port) {
     return new Site(site.names(), s3.url(), site.proxies(), site.plainHttp())
         .publicUrl(s3.host().orElse(host), port);
@@ -31,8 +31,8 @@ public record SiteConfig(
         || (!name.startsWith("[") && Hosts.literal(name).isPresent());
   }
 
-  /// A URL as browsers write it in the header `Origin`. Absent when the text has more than a
-  /// scheme, a host and a port.
+  /// Normalizes a URL to the form that browsers send in the `Origin` header. Returns empty if the
+  /// text contains more than a scheme, a host and a port.
   static Optional<URI> origin(String text) {
     return Url.parse(text.toLowerCase(Locale.ROOT))
         .filter(Url::isOrigin)

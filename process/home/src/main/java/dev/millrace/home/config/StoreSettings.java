@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// The settings that are rules about the store's data rather than facts of a machine. A backup
-/// carries them.
+/// The settings that govern the store's data rather than a particular machine. They are included in
+/// backups.
 public final class StoreSettings {
 
   static final List<ConfigKey> KEYS =
@@ -28,10 +28,10 @@ public final class StoreSettings {
 
   private StoreSettings() {}
 
-  /// Adds saved settings to a file, unless it sets them itself. Returns what a person has to know;
-  /// it has no value, because the URL of a webhook is a secret.
+  /// Adds the settings from a backup to a configuration file, except those that the file already
+  /// sets. Returns notes for the user, which never include the webhook URL because it is a secret.
   ///
-  /// @param saved as [NodeConfig#storeSettings]
+  /// @param saved the settings in the form of [NodeConfig#storeSettings]
   public static List<String> restore(Path file, Map<String, String> saved) {
     Map<String, String> own = ConfigReader.read(file).storeSettings();
     ObjectNode toml = ConfigReader.tree(file);
@@ -71,7 +71,7 @@ public final class StoreSettings {
         Files.copy(file, kept, StandardCopyOption.REPLACE_EXISTING);
         notes.add("your own settings, with their comments, are also in " + kept);
       }
-      // With headings, so that a person can add a key below one of them.
+      // Write table headings, so that the user can add keys below them.
       var text = new StringBuilder();
       for (Map.Entry<String, JsonNode> table : toml.properties()) {
         text.append('[').append(table.getKey()).append("]\n");

@@ -50,7 +50,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 
-  /// Writes lines to the log file of this home, and no longer to that of another one.
+  /// Sends log output to this home's log file, replacing any previous log file.
   public static void toFile(Path home) {
     LoggerContext context = context();
     RollingFileAppender<ILoggingEvent> file = new RollingFileAppender<>();
@@ -72,7 +72,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     attach(context, "file", file);
   }
 
-  /// Keeps a hung disk under the present outputs from stopping the threads that log.
+  /// Wraps the current appenders so that a hung disk can't block the threads that log.
   public static void neverBlock() {
     Logger root = context().getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     for (String name : List.of("file", "console")) {
@@ -88,8 +88,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     return home.resolve("logs").resolve("millrace.log");
   }
 
-  /// Silences `java.util.logging`, by which gRPC writes to standard error. Ratis reports its
-  /// failures.
+  /// Silences `java.util.logging`, through which gRPC writes to standard error. Ratis already
+  /// reports gRPC's failures.
   public static void silenceJdkLogging() {
     LogManager.getLogManager().reset();
   }

@@ -14,9 +14,9 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Writes lines on a thread of its own, so that a hung disk stops no caller. Unlike with Logback's
-/// `AsyncAppender`, a caller waits for its line while the disk keeps up, so a kill loses none.
-/// Lines that don't fit the queue are dropped. Thread-safe.
+/// Writes log lines on a separate thread, so that a hung disk doesn't block callers. Unlike with
+/// Logback's `AsyncAppender`, callers wait for their line to be written as long as the disk keeps
+/// up, so killing the process loses no lines. If the queue is full, lines are dropped. Thread-safe.
 final class NonBlockingAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
   private static final int QUEUED_LINES = 4096;
   private static final long WAIT_MILLIS = 250;
@@ -31,7 +31,8 @@ final class NonBlockingAppender extends UnsynchronizedAppenderBase<ILoggingEvent
           new ArrayBlockingQueue<>(QUEUED_LINES),
           Thread.ofPlatform().daemon().name("log-writer").factory());
 
-  /// The last line for which a caller has waited in vain.
+  /// The last write for which a caller's wait timed out. Callers don't wait again until it
+  /// completes.
   private volatile Future<?> overdue = CompletableFuture.completedFuture(true);
 
   NonBlockingAppender(Appender<ILoggingEvent> target) {
@@ -46,11 +47,11 @@ final class NonBlockingAppender extends UnsynchronizedAppenderBase<ILoggingEvent
     if (target.getFilterChainDecision(event) == FilterReply.DENY) {
       return;
     }
-    var _ = event.getFormattedMessage(); // Its arguments may change later.
+    var _ = event.getFormattedMessage(); // Format now: the arguments may change later.
     try {
       await(writer.submit(() -> target.doAppend(event)));
     } catch (RejectedExecutionException _) {
-      // The disk has hung for long, which health reports.
+      // The queue is full because the disk is hung, which `health` reports. Drop the line.
     }
   }
 
