@@ -78,9 +78,9 @@ final class AlertChannels {
     return lastKnown;
   }
 
-  /// Copies this node's settings into the catalog, unless this process has already done so.
+  /// Copies this node's alert settings into the catalog, unless this process has already done so.
   ///
-  /// @param isMaster tests the id of a node
+  /// @param isMaster tests whether a node ID belongs to a master
   void copyFile(Predicate<String> isMaster, Clock clock, IdSource ids) {
     if (!copied) {
       try (Audit audit = Audit.shortLived(stored.records(), clock, ids)) {

@@ -22,7 +22,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 
-/// Connects `alerts test` to the channels of every master, because any of them may come to lead.
+/// Runs `alerts test` against the alert channels of every master, because any master may become the
+/// leader.
 final class AlertProbe {
   private static final Duration DEADLINE = Duration.ofSeconds(55);
   private static final Procedure<Done, Bytes> TEST =

@@ -42,7 +42,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node's running API and S3 endpoint, with the file by which commands on its home find it.
+/// A node's running HTTP API and S3 endpoint. It also publishes the [RunningNode] file, through
+/// which commands that use the same home find the API.
 final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
   private static final Logger LOG = LoggerFactory.getLogger(ApiListener.class);
 
@@ -58,12 +59,13 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
   /// The address for links while the [NetworkSwitch] is on.
   private volatile Optional<String> networkAddress = Optional.empty();
 
-  /// Where the API is.
+  /// The addresses and settings with which the API listens.
   ///
-  /// @param host by which commands on this machine call it
-  /// @param advertised by which other machines call it
-  /// @param port 0 for any free one
-  /// @param member in a cluster, the node's key with the chain up to the cluster's authority
+  /// @param host the host that commands on this machine connect to
+  /// @param advertised the host that other machines connect to
+  /// @param port the port, or 0 for any free port
+  /// @param member in a cluster, the node's key and its certificate chain up to the cluster's
+  ///   certificate authority
   record Place(
       String bind,
       String host,
@@ -88,7 +90,8 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
     }
   }
 
-  /// @param notReady why the node can't serve just now; absent when it can
+  /// @param notReady supplies the reason why the node currently can't serve requests, or empty if
+  ///   it can
   ApiListener(
       Home home,
       Place place,
@@ -199,7 +202,8 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
     }
   }
 
-  /// A line about the master key, until an administrator has confirmed a copy of it.
+  /// Returns a reminder to back up the master key, or empty once an administrator has confirmed
+  /// having a copy.
   Optional<String> keyReminder() {
     try {
       var state = access.as(Caller.HOME).call(FirstDayOperations.STATE, Operation.NONE);
@@ -215,8 +219,9 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
     }
   }
 
-  /// A line that tells a person where the console is, with the one-time link while there is no
-  /// administrator. Absent when the catalog can't tell, or keeps no accounts yet.
+  /// Returns a message that tells the user where the console is. Until an administrator exists, it
+  /// contains the one-time setup link. The result is empty if the catalog can't be read or doesn't
+  /// support accounts yet.
   Optional<String> welcome() {
     if (!place.web().console()) {
       return Optional.of("The console is off (api.console)");
@@ -236,7 +241,8 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
     }
   }
 
-  /// A line for the person who started the node. The first call in a home makes the certificate.
+  /// Describes HTTPS for the user who started the node. The first call in a home creates the
+  /// certificate.
   String describeHttps() {
     try {
       return "HTTPS is on the same port; its certificate has the SHA-256 fingerprint "
@@ -266,7 +272,8 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
     }
   }
 
-  /// The file is deleted before the API ends, so that new commands wait for the home.
+  /// Deletes the [RunningNode] file before stopping the API, so that new commands wait for the
+  /// home's lock instead of connecting.
   @Override
   public void close() {
     try (server;

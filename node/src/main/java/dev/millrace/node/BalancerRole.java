@@ -35,22 +35,23 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A candidate for the primary balancer. It runs the cluster's jobs while it has the lease, with a
-/// new [Balancer] for each epoch. Thread-safe.
+/// Makes this node a candidate for primary balancer (job scheduler). While the node holds the
+/// lease, it runs the cluster's jobs, with a new [Balancer] for each epoch. Thread-safe.
 final class BalancerRole implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BalancerRole.class);
 
-  /// How long to wait for the answer to a request. A late answer renews nothing, but giving up
-  /// costs the connection, and a busy machine needs more than a lease for the next handshake.
+  /// How long to wait for the response to a lease request. A late response doesn't renew the lease,
+  /// but a timeout drops the connection, and on a busy machine the next handshake takes longer than
+  /// the lease lasts.
   private static final Duration LEASE_REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
   /// The pause before jobs that could not continue are tried again.
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
-  /// How long a node that stops waits for its last tasks to be recorded.
+  /// How long a stopping node waits for its last tasks to be recorded.
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
 
-  /// Makes the balancer of an epoch.
+  /// Creates the balancer for an epoch.
   @FunctionalInterface
   interface Factory {
     /// Starts the balancer, and adds it and its parts to `closer`.
@@ -62,7 +63,7 @@ final class BalancerRole implements AutoCloseable {
   private final Factory factory;
   private final Thread leaseThread;
 
-  /// Runs the balancers on one thread, so that one has ended before the next one begins.
+  /// Runs the balancers on a single thread, so that each one stops before the next one starts.
   private final ExecutorService leaseHolder =
       Executors.newSingleThreadExecutor(Thread.ofVirtual().name("millrace-primary").factory());
 
@@ -90,9 +91,9 @@ final class BalancerRole implements AutoCloseable {
             .start(() -> requestLease(leaseClient));
   }
 
-  /// Starts the role of a node.
+  /// Starts the balancer role on this node.
   ///
-  /// @param programs without plug-ins, so that no job can end a balancer
+  /// @param programs the programs without plug-ins, so that no job can crash a balancer
   static BalancerRole start(NodeContext context, Network network, PeerApi api, Programs programs) {
     Membership view = network.membership();
     Peers peers = network.peers();
@@ -161,8 +162,8 @@ final class BalancerRole implements AutoCloseable {
     }
   }
 
-  /// Resumes all jobs, and returns whether that has succeeded. No code of a job runs in a balancer,
-  /// so none is blamed for a takeover.
+  /// Resumes all jobs, and returns whether that succeeded. A balancer never runs a job's code, so
+  /// no job is blamed for the failure of the previous balancer.
   private static boolean resume(Balancer balancer) {
     try {
       LOG.info("event=jobs-taken-over jobs={}", balancer.resumeAll());

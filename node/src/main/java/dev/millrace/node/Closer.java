@@ -6,8 +6,8 @@ import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Closes parts in the reverse order of their opening. When a part fails to close, the failure is
-/// logged, and the others are still closed. Closing twice does nothing.
+/// Closes components in the reverse order of their opening. If one fails to close, the failure is
+/// logged and the others are still closed. Closing twice has no effect.
 public final class Closer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Closer.class);
 

@@ -32,8 +32,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// Makes a home a part of a cluster: the first node of a new one, or a further node. Each step can
-/// be repeated, so the same command goes on after a crash at any point.
+/// Turns a home into a cluster member, either by founding a new cluster or by joining an existing
+/// one. Each step is idempotent, so running the same command again continues after a crash at any
+/// point.
 final class ClusterBootstrap {
   private static final Set<Role> FIRST_NODE_NEEDS = Set.of(Role.MASTER, Role.STORAGE, Role.GATEWAY);
 
@@ -105,9 +106,10 @@ final class ClusterBootstrap {
         CatalogFolder.FORMAT);
   }
 
-  /// Does what is left to do; nothing for a home that is in its cluster.
+  /// Performs the remaining steps of founding or joining. Does nothing if the home is already a
+  /// member.
   ///
-  /// @param say gets lines for the person
+  /// @param say receives messages for the user
   void run(Consumer<String> say) {
     if (asked.token().isPresent()) {
       join(asked.token().get(), say);
@@ -120,8 +122,9 @@ final class ClusterBootstrap {
     }
   }
 
-  /// This file is there until the first node's catalog is a master's. That step comes after the
-  /// home is marked, so that the home works by itself until then.
+  /// A marker file that exists until the first node's catalog has been converted to a master's
+  /// catalog. The conversion happens after the home is marked as a cluster member, so that the home
+  /// still works standalone until then.
   private Path founding() {
     return home.cluster().resolve("founding");
   }
@@ -156,7 +159,8 @@ final class ClusterBootstrap {
     }
   }
 
-  /// Opens the store by itself for the last time, or makes an empty one.
+  /// Opens the standalone store one last time to prepare it for the cluster, or creates an empty
+  /// store.
   private void adoptStore(Consumer<String> say) {
     try (Disks disks =
         new DiskSet(home, context.config(), context.ids(), context.clock()).openToFound()) {

@@ -54,8 +54,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A node of a cluster. It takes up and gives up roles as the cluster map says. One thread opens
-/// it, calls [#step] and closes it.
+/// A cluster node, which starts and stops roles according to the cluster map. A single thread opens
+/// the node, calls [#step] and closes it.
 final class ClusterNode implements AutoCloseable {
   private final NodeContext context;
   private final Closer closer;
@@ -126,9 +126,9 @@ final class ClusterNode implements AutoCloseable {
             context.duties());
   }
 
-  /// Opens the disks and the ports, and begins to look for the masters.
+  /// Opens the disks and the ports, and starts looking for the masters.
   ///
-  /// @param refused told when the cluster refuses this node for good
+  /// @param refused called if the cluster permanently rejects this node
   static ClusterNode open(
       NodeContext context, MemberSettings settings, Consumer<MillraceException> refused) {
     MachineLoad.watch();
@@ -150,9 +150,10 @@ final class ClusterNode implements AutoCloseable {
     return Optional.ofNullable(api);
   }
 
-  /// Starts the roles that the map gives this node, and stops a master that it does not name.
+  /// Starts the roles that the cluster map assigns to this node, and stops the master role if the
+  /// map no longer lists the node as a master.
   ///
-  /// @throws MillraceException when a role can't start. The next step tries again
+  /// @throws MillraceException if a role can't start. The next step tries again
   void step() {
     MasterRole present = master;
     if (present != null && !membership().isMaster()) {
@@ -311,8 +312,8 @@ final class ClusterNode implements AutoCloseable {
                 "node: it is not the leading master: send the request to the leader"));
   }
 
-  /// The gateway ends first, then the balancer and the master, while the parts that they use still
-  /// work.
+  /// Stops the gateway first, then the balancer and the master, while the components that they use
+  /// are still running.
   @Override
   public void close() {
     Optional.ofNullable(master).ifPresent(closer::add);

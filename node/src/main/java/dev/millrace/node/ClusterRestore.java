@@ -25,8 +25,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Runs `millrace catalog restore --cluster` on the home of a master whose node is stopped. The
-/// other nodes run without a leader, so nothing is written or swept meanwhile. See decision 31.
+/// Runs `millrace catalog restore --cluster` on the home of a stopped master. The other nodes are
+/// running without a leader, so nothing is written or garbage-collected during the restore. See
+/// decision 31.
 final class ClusterRestore {
   private final Home home;
   private final Clock clock;

@@ -17,14 +17,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs `millrace up` in a cluster, until the node is asked to stop or the cluster refuses it.
+/// Runs `millrace up` for a cluster node, until the node is asked to stop or the cluster rejects
+/// it.
 final class ClusterService {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterService.class);
 
   /// The pause between steps while the node is not open yet, or a role could not start.
   private static final Duration PAUSE = Duration.ofMillis(250);
 
-  /// A person is told what the node waits for after this time.
+  /// How long startup may take before the user is told what the node is waiting for.
   private static final Duration TOLD_AFTER = Duration.ofSeconds(10);
 
   private final Home home;
@@ -91,8 +92,9 @@ final class ClusterService {
     }
   }
 
-  /// Whether the step succeeded. A failure that needs a person ends a node that is starting. A
-  /// running node goes on with the roles that it has.
+  /// Runs a step and returns whether it succeeded. During startup, a failure that needs the
+  /// operator's attention is thrown, which stops the node. A node that is already running continues
+  /// with its current roles.
   private boolean step(Runnable step, boolean starting) {
     try {
       step.run();
@@ -111,9 +113,9 @@ final class ClusterService {
     }
   }
 
-  /// Waits for a new map or for the end.
+  /// Waits until the cluster map changes or the node is asked to stop.
   ///
-  /// @param settled false to wait for a moment at most
+  /// @param settled false to wait for at most `PAUSE`
   private void rest(boolean settled) throws InterruptedException {
     if (news.tryAcquire(settled ? Long.MAX_VALUE : PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
       news.drainPermits();

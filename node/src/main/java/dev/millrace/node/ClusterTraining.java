@@ -25,18 +25,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Runs a cluster of three masters, typical commands and S3 requests in one process, to train the
-/// JVM's cache for the nodes and clients of clusters. The call is `ClusterTraining SAMPLE`. The
-/// first node has the home from the environment, and all listen on free ports of the loopback
-/// address. This is a part of the launcher's build. See decision 42.
+/// Trains the JVM's startup cache for cluster nodes and their clients, as part of building the
+/// launcher. It runs a cluster of three masters, typical commands and S3 requests in one process.
+/// See decision 42.
+///
+/// Usage: `ClusterTraining SAMPLE`. The first node uses `MILLRACE_HOME`, and all nodes listen on
+/// free loopback ports.
 public final class ClusterTraining {
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final int MAX_PAUSES = 600;
 
   private ClusterTraining() {}
 
-  /// Ends the process with the status of the first command that fails, or 0. The nodes do not close
-  /// their homes, which are thrown away.
+  /// Exits with the status of the first command that fails, or 0. The nodes don't close their
+  /// homes, which are discarded afterwards.
   public static void main(String[] args) {
     int status = ExitStatus.FAILED;
     try {
@@ -91,8 +93,8 @@ public final class ClusterTraining {
         recording.toString());
   }
 
-  /// Starts a further master, and returns when it has its seat. Until then its Raft port is free,
-  /// and the next node would take it.
+  /// Starts another master and waits until it is a voter. Until then its Raft port is unbound, and
+  /// the next node could take it.
   private static RunningNode addMaster(ClusterAdmin cluster, Path first, int number) {
     String token =
         cluster.createToken(

@@ -44,7 +44,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// What a node needs to run jobs: its plug-ins, its sandbox and its slots.
+/// The resources that a node needs to run jobs: its plug-ins, its sandbox and its task slots.
 final class Compute implements AutoCloseable {
 
   private final Home home;
@@ -63,7 +63,8 @@ final class Compute implements AutoCloseable {
   private final Closer maintenance = new Closer();
   private volatile Supplier<List<TaskStatus>> tasks = List::of;
 
-  /// Asks the store about a version. Before there is a worker, there are no copies to ask about.
+  /// Tests whether a version is still in the store. Until a worker has started, there are no cached
+  /// copies to check.
   private volatile Predicate<ObjectRef> stored = _ -> false;
 
   /// The check before an image is kept for the next start. A cluster's worker can't wait for the
@@ -106,7 +107,8 @@ final class Compute implements AutoCloseable {
         parent.resolve("scratch-" + home.node()), DiskSet.options(config)::headRoomOf);
   }
 
-  /// Ends the unused copies of stored files, until this is closed.
+  /// Starts the background task that removes the worker's unused copies of stored files. It runs
+  /// until this object is closed.
   void expireCopies(Duties duties) {
     maintenance.add(
         duties.start(
@@ -120,7 +122,7 @@ final class Compute implements AutoCloseable {
             }));
   }
 
-  /// From now on each query leaves a started engine for the next one.
+  /// Makes each later query leave a started SQL engine ready for the next query.
   void keepEnginesWaiting() {
     waiting.enable();
   }
@@ -139,7 +141,8 @@ final class Compute implements AutoCloseable {
         plugins.instructions(), () -> sandbox.lastReport().map(guarded::checked));
   }
 
-  /// Lets this node's worker tell the balancers what the machine has.
+  /// Lets this node's worker report the machine's capabilities and free disk space to the
+  /// balancers.
   void advertise(LocalWorker worker, Duties duties) {
     // Rounded down to a power of two, so that the offer seldom changes.
     worker.advertise(
@@ -154,12 +157,12 @@ final class Compute implements AutoCloseable {
             }));
   }
 
-  /// The programs without the plug-ins.
+  /// Returns the programs that don't need a plug-in.
   LocalPrograms builtIns() {
     return programs(Instructions.load());
   }
 
-  /// What `doctor` shows.
+  /// Tests the sandbox again and returns the report that `doctor` shows.
   SandboxReport checkup() {
     SandboxReport report = guarded.checked(sandbox.retest());
     return new SandboxReport(
@@ -174,9 +177,10 @@ final class Compute implements AutoCloseable {
   /// The balancer of a single machine, and the host of its volunteers.
   record Local(Balancer balancer, ProxyWorkers host) {}
 
-  /// Starts a balancer with a worker of this node. It has not resumed any job yet.
+  /// Starts a balancer together with a worker on this node. The balancer hasn't resumed any jobs
+  /// yet.
   ///
-  /// @param closer stops both
+  /// @param closer stops the balancer and the worker when it is closed
   Local start(Catalog catalog, ContentStore content, Closer closer) {
     var data = new CatalogTaskData.Source(catalog, content, ids);
     storedAtStop = data::isStored;
@@ -210,7 +214,7 @@ final class Compute implements AutoCloseable {
     return worker;
   }
 
-  /// All that this node can run.
+  /// Returns all programs that this node can run, including those from plug-ins.
   LocalPrograms programs() {
     return programs(plugins.instructions());
   }

@@ -9,9 +9,9 @@ import dev.millrace.net.Catalog;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
-/// The catalog for the parts of this node. It counts the changes, so that the copier of the catalog
-/// knows whether there are changes other than its own commits. It can be shut. It does not close
-/// the underlying catalog. Thread-safe.
+/// Wraps the catalog to count this node's changes, so that the catalog copier can tell whether
+/// anything other than its own commits has changed. At shutdown, `shut` blocks further changes.
+/// Closing this wrapper doesn't close the underlying catalog. Thread-safe.
 final class CountedCatalog implements Catalog {
   private final Catalog catalog;
   private final AtomicLong changes = new AtomicLong();
@@ -29,8 +29,9 @@ final class CountedCatalog implements Catalog {
     return changes.get();
   }
 
-  /// Waits for running changes, and refuses all later ones. Nothing can be committed after that, so
-  /// no version will ever name a chunk that the catalog does not know then.
+  /// Waits for changes in progress and rejects all later ones, except volume commands. No version
+  /// can be committed afterwards, so none will ever refer to a chunk that the catalog doesn't know
+  /// at this point.
   void shut() {
     lock.writeLock().lock();
     try {
@@ -62,15 +63,15 @@ final class CountedCatalog implements Catalog {
     try {
       return catalog.execute(command);
     } catch (MillraceException e) {
-      sent = e.code() != ErrorCode.UNSUPPORTED; // It waits for the end of an upgrade.
+      sent = e.code() != ErrorCode.UNSUPPORTED; // Refused until an upgrade finishes.
       throw e;
     } finally {
       changes.addAndGet(sent ? 1 : 0);
     }
   }
 
-  /// Whether a command only changes volumes. Writing content needs such commands, also for the last
-  /// copy of the catalog. They name no chunk.
+  /// Returns whether a command changes only volumes. These commands refer to no chunk, and are
+  /// needed to write any content, including the final copy of the catalog.
   private static boolean ofVolumes(CatalogCommand<?> command) {
     return command instanceof CatalogCommand.CreateVolume
         || command instanceof CatalogCommand.SealVolume;
@@ -83,6 +84,6 @@ final class CountedCatalog implements Catalog {
 
   @Override
   public void close() {
-    // the creator of the catalog closes it
+    // The catalog is closed by its creator.
   }
 }

@@ -24,7 +24,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens the disks of a home, adds new ones, and gives up absent ones. See
+/// Opens a home's disks, adds new disks and removes absent ones. See
 /// `docs/design/membership-and-repair.md`.
 final class DiskSet {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSet.class);
@@ -42,9 +42,9 @@ final class DiskSet {
     this.clock = clock;
   }
 
-  /// Opens the disks that are there, and lists the others as absent. The home's own disk is created
-  /// at the first start, and a configured disk when it is opened for the first time. No other
-  /// folder becomes a disk here, so that a disk that is not mounted is not taken for an empty one.
+  /// Opens the available disks and lists the others as absent. The home's own disk is created at
+  /// the first start, and a configured disk the first time it is opened. No other folder is
+  /// initialized here, so that an unmounted disk is not mistaken for an empty one.
   ///
   /// @param firstStart whether the home's own disk may be created
   Disks open(boolean firstStart) {
@@ -84,7 +84,8 @@ final class DiskSet {
     }
   }
 
-  /// Merges the volumes that two disks have. A disk for which that fails is closed, and is absent.
+  /// Merges volumes that exist on two disks. If a merge fails, the affected disk is closed and
+  /// listed as absent.
   private void merge(List<DiskStore> stores, List<Path> absent) {
     List<DiskStore> all = List.copyOf(stores);
     for (int later = 1; later < all.size(); later++) {
@@ -101,10 +102,11 @@ final class DiskSet {
     }
   }
 
-  /// Opens all disks of a machine whose catalog is to be made. A catalog that does not know the
-  /// chunks of an absent disk would have them deleted when the disk is back.
+  /// Opens all disks of a machine whose catalog is about to be created. All must be present: the
+  /// new catalog wouldn't know the chunks on an absent disk, so they would be deleted when the disk
+  /// returned.
   ///
-  /// @throws MillraceException NO_SUCH_FILE when a disk is absent
+  /// @throws MillraceException NO_SUCH_FILE if a disk is absent
   Disks openAll(boolean firstStart) {
     return requireAll(
         open(firstStart),
@@ -123,7 +125,7 @@ final class DiskSet {
     return disks;
   }
 
-  /// Opens the disks of a machine without a cluster. Without a catalog, it needs them all.
+  /// Opens the disks of a standalone node. If the catalog is missing, all disks must be present.
   Disks openAlone() {
     home.refuseUnfinishedRestore();
     return CatalogFolder.isMissingOrEmpty(home.catalog())
@@ -131,14 +133,14 @@ final class DiskSet {
         : open(false);
   }
 
-  /// Opens the disks of a machine that founds a cluster. It needs them all, because the first start
-  /// in a cluster makes the home's own disk where there is none.
+  /// Opens the disks of a machine that is founding a cluster. All must be present, because the
+  /// first start in a cluster creates the home's own disk if it is missing.
   Disks openToFound() {
     return requireAll(openAlone(), "remove it with 'millrace disks remove'");
   }
 
-  /// Opens all disks for the volumes of a backup. These may be of any size: they had other
-  /// settings, or were cut into shards.
+  /// Opens all disks to restore a backup's volumes. The volume size is unlimited, because those
+  /// volumes may have been written with other settings or split into shards.
   Disks openToRestore() {
     return requireAll(
         open(
@@ -152,14 +154,14 @@ final class DiskSet {
         ErrorCode.NO_SUCH_FILE, () -> DiskStore.open(folder, home.node(), options, ids, clock));
   }
 
-  /// Makes a disk for temporary copies of other nodes' chunks. Their volumes may be of any size.
+  /// Creates a disk for temporary copies of other nodes' chunks, whose volumes may be of any size.
   Disks scratch(Path folder) {
     StoreOptions options =
         new StoreOptions(ByteUnits.TIB, SEGMENT_BYTES, options().headRoomBytes());
     return new Disks(List.of(DiskStore.openOrCreate(folder, home.node(), options, ids, clock)));
   }
 
-  /// Adds a disk and remembers it, or takes in an absent one that is back.
+  /// Adds a new disk and records it in the home, or reattaches an absent disk that has returned.
   synchronized DiskInfo add(Disks disks, String path) {
     Path folder = HomeDisks.checked(path);
     if (!isAbsent(disks, folder)) {
@@ -204,7 +206,8 @@ final class DiskSet {
     }
   }
 
-  /// Gives up an absent disk. A home always has a disk of its own, so that one is made again.
+  /// Permanently removes an absent disk. A home must always have its own disk, so that disk is
+  /// recreated instead.
   synchronized void remove(Disks disks, String path) {
     Path folder = HomeDisks.checked(path);
     if (!isAbsent(disks, folder)) {

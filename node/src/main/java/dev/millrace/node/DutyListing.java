@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Turns the states of duties into the answer of the API.
+/// Converts the states of background tasks into an API response.
 final class DutyListing {
   private DutyListing() {}
 

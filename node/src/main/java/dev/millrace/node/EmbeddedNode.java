@@ -64,8 +64,11 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A node with all roles in this process. It has the same parts as the nodes of a cluster,
-/// connected without a network. It opens no port.
+/// A standalone node that runs all roles in this process. It has the same components as a cluster,
+/// connected without a network, and opens no port.
+///
+/// Closing the node first stops the components that do work, then closes the data that they use,
+/// and finally closes the home.
 public final class EmbeddedNode implements Millrace {
   private static final StoragePolicy SYSTEM_POLICY = new StoragePolicy.Replicated(1);
 
@@ -91,13 +94,13 @@ public final class EmbeddedNode implements Millrace {
   private volatile Optional<ApiListener> api = Optional.empty();
   private volatile Supplier<URI> publicUrl = this::plannedUrl;
 
-  /// Whether all duties were started, as `up` does.
+  /// Whether all background tasks have been started, as they are by `up`.
   private volatile boolean running;
 
   @GuardedBy("this")
   private @Nullable Service service;
 
-  /// When the unfinished jobs of an earlier node continue.
+  /// When to resume the jobs that an earlier run of the node left unfinished.
   enum Resume {
     AT_ONCE,
     /// Jobs continue when someone submits a job or waits for one. A command that only reads runs no
@@ -168,7 +171,8 @@ public final class EmbeddedNode implements Millrace {
     closer.add(maintenance.start());
     this.jobs = balancer;
     this.records = catalog;
-    // Entries of the audit log are not counted as changes, or each read would copy the catalog.
+    // Audit log entries bypass the change counter. Otherwise every read would cause the catalog to
+    // be copied.
     this.forCommand = () -> new HomeCommand(this, raft, ids, clock);
     this.backups = closer.add(new MachineBackups(home, raft, store, content, config, ids, duties));
     this.admin =
@@ -239,7 +243,7 @@ public final class EmbeddedNode implements Millrace {
         _ -> {});
   }
 
-  /// Opens the node of an open home, and closes the home at its end.
+  /// Starts the node for a home that is already open. Closing the node also closes the home.
   ///
   /// @throws dev.millrace.base.MillraceException HOME_VERSION, KEY_MISSING, CORRUPT_CATALOG,
   ///   CORRUPT_LOG, CONFIGURATION, DISK_FULL, READ_ONLY, ACCESS_DENIED, IO_ERROR
@@ -267,7 +271,8 @@ public final class EmbeddedNode implements Millrace {
     return config;
   }
 
-  /// This node for people with accounts. It is made at its first use, which file commands avoid.
+  /// Returns the service layer, through which accounts use this node. It is created lazily, because
+  /// file commands don't need it.
   public synchronized Service service() {
     if (service == null) {
       service =
@@ -307,7 +312,7 @@ public final class EmbeddedNode implements Millrace {
     return FileUses.mayExist(records, scope);
   }
 
-  /// This node for the command that has opened it. Closing the result closes the node.
+  /// Returns a view of this node for the command that opened it. Closing the view closes the node.
   Millrace forCommand() {
     return forCommand.get();
   }
@@ -317,7 +322,8 @@ public final class EmbeddedNode implements Millrace {
     return newEndpoint.get();
   }
 
-  /// Tells the node about its running API, and opens that to the network if the switch is on.
+  /// Registers the node's running API listener, and exposes it to the network if network access is
+  /// enabled.
   void servedBy(ApiListener listener) {
     listensAt(listener.address(), listener::publicUrl);
     api = Optional.of(listener);
@@ -345,8 +351,7 @@ public final class EmbeddedNode implements Millrace {
     return admin;
   }
 
-  /// Closes the parts in order: first those that work, then the data that they use, and the home
-  /// last.
+  /// Returns the sandbox, guarded against a downgrade of its isolation level.
   public Sandbox sandbox() {
     return compute.guardedSandbox();
   }
@@ -372,7 +377,7 @@ public final class EmbeddedNode implements Millrace {
     return alerts().currentAlone(duties.clock(), ids);
   }
 
-  /// Created at its first use, which file commands avoid.
+  /// Returns the alert channels. They are created lazily, because file commands don't need them.
   private synchronized AlertChannels alerts() {
     if (alerts == null) {
       alerts = new AlertChannels(alertSettings(), home.node(), config.alerts());
@@ -384,8 +389,8 @@ public final class EmbeddedNode implements Millrace {
     return assembly.newEventSender();
   }
 
-  /// Keeps the ledger and the schedule of backups, and sends events and alerts, until the result is
-  /// closed.
+  /// Starts the background tasks that update the ledger, run scheduled backups, and send events and
+  /// alerts. They run until the returned registration is closed.
   Registration startDuties() {
     running = true;
     compute.keepEnginesWaiting();

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Gives the findings of rules to the channels of the alerts.
+/// Sends the findings of rules through the alert channels.
 final class FindingAlerts {
   private FindingAlerts() {}
 
-  /// The step for one of these channels.
+  /// Returns the outbox that sends pending findings to each of the given channels.
   static AlertDuty.Outbox of(Catalog catalog, List<AlertChannel> channels) {
     var messages =
         new FindingMessages(

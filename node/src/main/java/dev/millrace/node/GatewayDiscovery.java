@@ -30,10 +30,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Finds the gateways of a cluster through a home. In this order, they are: the node that runs on
-/// the home, those in its file `gateways`, or else those of `millrace local` in `local/1…N`.
+/// Finds a cluster's gateways, starting from a home. The node that runs on the home comes first,
+/// followed by the addresses in the home's `gateways` file. If that file doesn't exist, the nodes
+/// of `millrace local` in `local/1…N` are used.
 final class GatewayDiscovery {
-  /// The folder of the homes that `millrace local` makes.
+  /// The folder that contains the homes created by `millrace local`.
   static final String LOCAL = "local";
 
   private static final String DIRECT = "MILLRACE_DIRECT";
@@ -42,15 +43,15 @@ final class GatewayDiscovery {
   private final Path folder;
   private final Consumer<String> told;
 
-  /// @param told gets warnings for the person
+  /// @param told receives warnings for the user
   GatewayDiscovery(Path folder, Consumer<String> told) {
     this.told = told;
     this.folder = folder;
   }
 
-  /// Connects to the cluster. Waits while it starts on this machine.
+  /// Connects to the cluster, waiting first if it is still starting on this machine.
   ///
-  /// @return empty when `millrace local` has ended, and the home has files of its own
+  /// @return empty if `millrace local` has stopped and the home has its own store
   /// @throws MillraceException UNAVAILABLE, CANCELLED
   Optional<Millrace> open(LockTimeout waiting) {
     awaitStart(waiting);
@@ -63,8 +64,9 @@ final class GatewayDiscovery {
         cluster.with(new DirectFiles(cluster.files(), cluster.plans(), leastDirectBytes)));
   }
 
-  /// Whether large files pass by the gateway. Through a gateway on this machine they cross the
-  /// network only once, too.
+  /// Returns whether large files should bypass the gateway and be transferred directly to and from
+  /// storage nodes. By default, a gateway on this machine isn't bypassed, because the data crosses
+  /// the network only once either way.
   private boolean direct() {
     return switch (System.getenv(DIRECT)) {
       case null -> gateways().getFirst().socket().isEmpty();
@@ -77,7 +79,7 @@ final class GatewayDiscovery {
     };
   }
 
-  /// Whether a leading master answers through any gateway.
+  /// Returns whether the leader responds through any gateway.
   boolean hasLeader() {
     try (Millrace cluster = RemoteMillrace.ofCluster(this::gateways)) {
       return cluster.admin().cluster().status().isPresent();
@@ -122,14 +124,15 @@ final class GatewayDiscovery {
     }
   }
 
-  /// The node of this home may not be a gateway, and is not needed when another one runs.
+  /// Returns whether any listed gateway accepts connections. This home's node may not be a gateway,
+  /// and there is no need to wait for it if another gateway is running.
   private boolean anyListens() {
     for (URI address : GatewayList.read(folder)) {
       try (Socket socket = new Socket()) {
         socket.connect(Endpoint.of(address).resolve(), (int) PAUSE.toMillis());
         return true;
       } catch (IOException _) {
-        // the next one
+        // Try the next gateway.
       }
     }
     return false;

@@ -26,7 +26,8 @@ final class GatewayListing {
                     .toList()));
   }
 
-  /// A gateway's public address may be a proxy's, and its own may be on a private network.
+  /// Returns both a gateway's own address and its public address, because the public one may belong
+  /// to a proxy, and its own may be on a private network.
   private static Stream<VerifiedGateway> addresses(Member gateway, VolunteerRecords records) {
     return records.advertised(gateway.id()).stream()
         .flatMap(advertised ->

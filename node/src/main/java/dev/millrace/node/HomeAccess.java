@@ -43,8 +43,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Connects to the node of a home. When the home is free, it opens the node in this process.
-/// Otherwise it uses the running node.
+/// Connects a command to the node of a home. If the home isn't in use, the node is started in this
+/// process. Otherwise the command uses the running node.
 public final class HomeAccess implements NodeAccess {
   private final Clock clock;
 
@@ -92,7 +92,7 @@ public final class HomeAccess implements NodeAccess {
         : Optional.empty();
   }
 
-  /// Loads no class, because every command asks this.
+  /// Checks for the login file without loading any class, because every command calls this method.
   private static boolean isLoggedIn(Path home) {
     return Files.exists(home.resolve(Login.FILE));
   }

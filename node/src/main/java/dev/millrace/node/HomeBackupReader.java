@@ -46,14 +46,14 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Connects a backup that this process reads to the command line, and a restore to its home.
+/// Lets the command line read a backup directly in this process, and restore it into a home.
 final class HomeBackupReader implements BackupReader {
 
   private final TargetSecrets source;
   private final Clock clock;
   private Optional<Integer> percentToVerify = Optional.empty();
 
-  /// Work without figures of its own repeats the last ones.
+  /// Forwards progress to a listener. Steps that report no byte counts repeat the latest counts.
   private static final class Watched implements TaskProgress {
     private final BackupReader.ProgressListener listener;
     private long done;
@@ -190,7 +190,8 @@ final class HomeBackupReader implements BackupReader {
     }
   }
 
-  /// Keys and a disk without a catalog are a store too, unless an earlier restore has left them.
+  /// Rejects a home that already contains a store. Keys or a disk count as a store even without a
+  /// catalog, unless an unfinished restore left them behind.
   private static void requireEmpty(Path home) {
     Predicate<String> has = name -> Files.exists(home.resolve(name));
     if (Stream.of("catalog", "cluster", GatewayList.NAME, GatewayDiscovery.LOCAL).anyMatch(has)

@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 /// Opens the master keys of a home. They come from the variable `MILLRACE_MASTER_KEYS` when it is
 /// set, and otherwise from the home's own file, which the first start creates.
 public final class HomeKeys {
-  /// The variable with the lines of a key file, separated by commas.
+  /// The environment variable that contains the lines of a key file, separated by commas.
   public static final String VARIABLE = "MILLRACE_MASTER_KEYS";
 
   private HomeKeys() {}
 
-  /// Opens the keys. A home with a catalog but without keys gets no new ones, because they could
-  /// not open anything.
+  /// Opens the master keys, creating them for a new home. A home that has a catalog but no keys
+  /// doesn't get new ones, because they couldn't decrypt anything.
   ///
   /// @throws MillraceException KEY_MISSING, CONFIGURATION
   public static MasterKeys open(Home home, SecureRandom random) {
@@ -44,7 +44,7 @@ public final class HomeKeys {
                     .formatted(home.masterKeys(), VARIABLE)));
   }
 
-  /// The keys of a home that need not be open; absent when it has none.
+  /// Returns a home's master keys, or empty if it has none. The home doesn't have to be open.
   static Optional<MasterKeys> find(Path home, SecureRandom random) {
     @Nullable String value = System.getenv(VARIABLE);
     if (value != null && !value.isBlank()) {

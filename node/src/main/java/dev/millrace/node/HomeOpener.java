@@ -17,10 +17,10 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Opens a home, or finds the node that runs on it. While another command has the home open, it
-/// waits until one of the two is possible. Not thread-safe.
+/// Opens a home, or finds the node that is running on it. If another command has the home open,
+/// this class waits until either becomes possible. Not thread-safe.
 final class HomeOpener {
-  /// The person gets a message only when the wait takes longer than this.
+  /// The user is only told about waits that last longer than this.
   private static final Duration TOLD_AFTER = Duration.ofSeconds(1);
 
   /// The result of entering a home.
@@ -45,15 +45,18 @@ final class HomeOpener {
     this.waiting = waiting;
   }
 
-  /// @throws MillraceException HOME_IN_USE when another command has it open for longer than this
-  ///   one waits, CANCELLED, and the failures of [Home#open]
+  /// Opens the home, or returns the node that is running on it.
+  ///
+  /// @throws MillraceException HOME_IN_USE if another command keeps the home open beyond the
+  ///   timeout, CANCELLED, and the failures of [Home#open]
   static Found enter(Path folder, LockTimeout waiting) {
     return new HomeOpener(folder, waiting).enter();
   }
 
-  /// Opens the home. No node may run on it, and it may have no login.
+  /// Opens the home for this process alone. Fails if a node is running on it or if it contains a
+  /// login.
   ///
-  /// @throws MillraceException as [#enter], and HOME_IN_USE at once when a node runs
+  /// @throws MillraceException as [#enter], and HOME_IN_USE immediately if a node is running
   static Home own(Path folder, LockTimeout waiting) {
     Login.requireNone(folder);
     return switch (enter(folder, waiting)) {
@@ -81,10 +84,11 @@ final class HomeOpener {
     throw inUse();
   }
 
-  /// Whether the home has the address of a running node. A process that opens the home deletes the
-  /// address of a killed node. So when the process of an address seems to be gone, but the address
-  /// is still there at the next check, a node runs: this process may not be able to see the other
-  /// one.
+  /// Returns whether the home contains the address of a running node.
+  ///
+  /// The node's process may be invisible to this process. However, a process that opens the home
+  /// deletes any address that a killed node left behind. An address that is still present at the
+  /// next check therefore belongs to a running node, even if its process appears to be gone.
   private boolean nodeRuns() {
     Optional<RunningNode> found = RunningNode.find(folder);
     if (found.isPresent() && (found.get().alive() || found.get().equals(seen))) {

@@ -9,7 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// The token of a machine without a cluster, which is in a file of its home. Thread-safe.
+/// The administrator token of a standalone node, which is stored in a file in its home.
+/// Thread-safe.
 final class HomeToken {
   private final Path file;
   private volatile @Nullable BearerToken token;
@@ -18,7 +19,7 @@ final class HomeToken {
     this.file = RunningNode.tokenFile(home);
   }
 
-  /// Returns the home's token. The first call makes the file, if it is missing.
+  /// Returns the home's token. The first call creates the file if it is missing.
   BearerToken current() {
     BearerToken known = token;
     return known == null ? load() : known;

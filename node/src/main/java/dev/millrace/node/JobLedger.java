@@ -6,19 +6,19 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What a home remembers about its plug-ins and its unfinished jobs from one start to the next.
-/// Pure and immutable. Its text form is:
+/// The state of a home's plug-ins and unfinished jobs that is kept between starts, so that
+/// [UnfinishedJobs] can detect replaced plug-ins and crash loops. Pure and immutable. The text
+/// format is:
 ///
 /// ```
-/// plugin NAME VERSION      the jar that an instruction came from
-/// resumed JOB TASKS ENDS   a job that went on at a start, with TASKS tasks recorded by then, after
-///                          the node had ended abnormally with it ENDS times since one was recorded
-/// resting JOB TASKS ENDS   the same job, after an orderly end
+/// plugin NAME VERSION      the jar that provided an instruction
+/// resumed JOB TASKS ENDS   a job that was resumed at startup, with TASKS recorded tasks, and ENDS
+///                          crashes of the node since the last task was recorded
+/// resting JOB TASKS ENDS   the same, after a clean shutdown
 /// ```
 ///
-/// Older versions wrote `resumed JOB TASKS` without ENDS for a job that had survived one abnormal
-/// end. Other kinds of lines are ignored. Losing a line only means that a job is treated as
-/// unknown.
+/// Older versions wrote `resumed JOB TASKS` without ENDS for a job that had survived one crash.
+/// Other lines are ignored. If a line is lost, its job is merely treated as unknown.
 record JobLedger(Map<String, String> jars, Map<JobId, Entry> jobs) {
   static final JobLedger EMPTY = new JobLedger(Map.of(), Map.of());
 
@@ -27,8 +27,8 @@ record JobLedger(Map<String, String> jars, Map<JobId, Entry> jobs) {
 
   /// The state of a job.
   ///
-  /// @param tasks the number of its recorded tasks
-  /// @param ends the number of abnormal ends since then
+  /// @param tasks the number of recorded tasks
+  /// @param ends the number of crashes since the last task was recorded
   record Entry(boolean resting, int tasks, int ends) {}
 
   JobLedger {
@@ -59,7 +59,7 @@ record JobLedger(Map<String, String> jars, Map<JobId, Entry> jobs) {
       int ends = words.length == 3 ? 1 : Integer.parseInt(words[3]);
       jobs.put(JobId.parse(words[1]), new Entry(resting, Integer.parseInt(words[2]), ends));
     } catch (MillraceException | NumberFormatException _) {
-      // a damaged line
+      // Ignore the damaged line.
     }
   }
 
@@ -86,7 +86,7 @@ record JobLedger(Map<String, String> jars, Map<JobId, Entry> jobs) {
     return new JobLedger(jars, more);
   }
 
-  /// The ledger after an orderly end.
+  /// Returns the ledger to save at a clean shutdown.
   ///
   /// @param left the unfinished jobs
   JobLedger afterNormalStop(Collection<JobId> left) {
@@ -98,17 +98,17 @@ record JobLedger(Map<String, String> jars, Map<JobId, Entry> jobs) {
     return new JobLedger(jars, resting);
   }
 
-  /// Whether the tasks of an earlier start came from another jar. An unknown jar counts as another
-  /// one.
+  /// Returns whether an instruction came from a different jar at the previous start. An unknown jar
+  /// counts as different.
   boolean isOtherJar(String instruction, String version) {
     return !version.equals(jars.get(instruction));
   }
 
-  /// How often the node has ended abnormally during a job since one of its tasks was recorded. For
-  /// a job without an entry this is once: the previous node began it and ended abnormally, because
-  /// an orderly end would have written an entry.
+  /// Returns how often the node has crashed during a job since the job last recorded a task. A job
+  /// without an entry counts as one crash: the previous node started it, and a clean shutdown would
+  /// have written an entry.
   ///
-  /// @param tasks the number of recorded tasks now
+  /// @param tasks the current number of recorded tasks
   int abnormalEnds(JobId job, int tasks) {
     Entry entry = jobs.get(job);
     if (entry == null) {

@@ -33,8 +33,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.ObjLongConsumer;
 
-/// The part of masters and gateways that reads and writes files: the master keys, and what uses
-/// them. Other nodes never have it. Thread-safe.
+/// Holds the master keys and the components that use them to read and write files. Only masters and
+/// gateways have a key holder. Thread-safe.
 final class KeyHolder {
   private final NodeContext context;
   private final Network network;
@@ -47,10 +47,10 @@ final class KeyHolder {
   private final SealedContentStore content;
   private volatile BearerToken token;
 
-  /// Gets the keys from the leading master when the home has none.
+  /// Opens the master keys, fetching them from the leader if the home has none.
   ///
-  /// @throws dev.millrace.base.MillraceException UNAVAILABLE or TIMEOUT when it needs the leading
-  ///   master and does not reach it. Nothing was started then
+  /// @throws dev.millrace.base.MillraceException UNAVAILABLE or TIMEOUT if the leader is needed but
+  ///   can't be reached. In that case nothing has been started
   KeyHolder(NodeContext context, Network network, StorageRole storage, Closer closer) {
     ClusterView view = network.membership();
     this.context = context;
@@ -84,7 +84,8 @@ final class KeyHolder {
     return ClusterKeys.fetch(peers, home.masterKeys(), context.random());
   }
 
-  /// Writes only what has changed, so that a node also starts on a full disk.
+  /// Updates the API token. Its file is written only if the token has changed, so that a node can
+  /// start on a full disk.
   private synchronized void publishToken() {
     BearerToken current = BearerToken.of(keys.apiToken());
     token = current;
@@ -113,9 +114,9 @@ final class KeyHolder {
     return new KeyRotationTask(term.catalog(), keys, () -> shared.rotate(register));
   }
 
-  /// Gives workers the keys of their jobs during a term.
+  /// Creates the server that gives workers their job keys during a leader's term.
   ///
-  /// @param primary fails unless a node is the primary balancer, with this epoch
+  /// @param primary throws unless the given node is the primary balancer with the given epoch
   JobKeyServer jobKeyServer(Term term, ObjLongConsumer<NodeId> primary) {
     var secrets =
         new JobKeyServer.Secrets(
@@ -130,10 +131,11 @@ final class KeyHolder {
         context.duties());
   }
 
-  /// Stores a version of a catalog that was set aside in a bucket of the present one.
+  /// Recovers a version from a catalog that was set aside, by storing it in a bucket of the current
+  /// catalog.
   void storeAgain(StoredVersion version, BucketName bucket) {
     if (ErasedList.hasVersion(catalog, version.id())) {
-      return; // The catalog has not lost it.
+      return; // The version was erased on purpose.
     }
     AnyNodeChunks chunks = new AnyNodeChunks(network.membership(), network.peers());
     Catalog volumes = new DiskCatalog(chunks.node());
@@ -150,7 +152,7 @@ final class KeyHolder {
         .store(version, bucket);
   }
 
-  /// The parts with which the leading master erases files, over the catalog of its term.
+  /// Returns the components with which the leader erases files, using the catalog of its term.
   EraseParts eraseParts(Catalog own) {
     return new EraseParts(own, content, keys, context.ids(), context.clock());
   }

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 
-/// Wraps every data key with a new master key, page by page. When it is interrupted, some keys are
-/// still wrapped with the old master key, which stays in the ring. The next rotation wraps them,
-/// too.
+/// Rotates the master key by rewrapping every data key with a new one, page by page. If the task is
+/// interrupted, some data keys remain wrapped with the old master key, which stays in the key ring.
+/// The next rotation rewraps them too.
 final class KeyRotationTask {
   private final Catalog catalog;
   private final MasterKeys keys;
@@ -30,7 +30,8 @@ final class KeyRotationTask {
     this.keys = keys;
   }
 
-  /// A version can move to a name that the first pass has seen already, so a second one follows.
+  /// Rotates the key in two passes, because a version can be moved to a name that the first pass
+  /// has already visited.
   KeyRotation run() {
     int number = newKey.getAsInt();
     return new KeyRotation(number, pass(number) + pass(number));

@@ -16,12 +16,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/// Makes sure that a login hides no data of a home.
+/// Checks that logging in to a server won't hide data that is stored in the home.
 final class LoginHome {
   private LoginHome() {}
 
-  /// Creates the folder when it is missing. An empty store, as `millrace ls` makes it, is allowed
-  /// and stays.
+  /// Prepares a home for a login, creating the folder if it is missing. An empty store, such as
+  /// `millrace ls` creates, is allowed and left in place.
   ///
   /// @throws MillraceException PRECONDITION_FAILED
   static void prepare(Path folder, LockTimeout waiting, Clock clock) {

@@ -20,8 +20,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Connects backups to a machine without a cluster. Their parts are made at the first use, which
-/// file commands avoid. Thread-safe.
+/// Sets up backups for a standalone node. The components are created lazily, because file commands
+/// don't need them. Thread-safe.
 final class MachineBackups implements AutoCloseable {
 
   private final Supplier<LocalBackupMaster> newMaster;

@@ -35,7 +35,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// Connects the ledger of a machine without a cluster to its disks. Thread-safe.
+/// Provides the redundancy ledger, health report and alerts of a standalone node, based on its
+/// disks. Thread-safe.
 final class MachineHealth implements AutoCloseable {
 
   private final DiskLosses losses;
@@ -75,13 +76,13 @@ final class MachineHealth implements AutoCloseable {
     this.leases = new OpenVolumes(catalog, List.of(volumes), losses, new SecureRandom());
   }
 
-  /// The leases of this machine, which know its losses.
+  /// Returns this machine's volume leases, which take its lost chunks into account.
   VolumeLeases leases() {
     return leases;
   }
 
-  /// Takes the times of the scrubs into account. A scrubber wants to read a damaged volume again
-  /// after a restart, which is not needed when its damage was saved.
+  /// Makes the ledger take overdue scrubs into account. After a restart the scrubber wants to
+  /// reread each damaged volume, but a volume whose damage was saved doesn't count as overdue.
   void follow(Scrubber scrubber) {
     overdue = volume -> scrubber.isOverdue(volume) && !losses.remembers(volume);
   }
@@ -100,7 +101,7 @@ final class MachineHealth implements AutoCloseable {
     return List.of(NodeDuties.known(node, duties.states()));
   }
 
-  /// Gives the alerts that hold from those that were told.
+  /// Returns a function that computes the active alerts, given the alerts that were already sent.
   UnaryOperator<Map<String, String>> alerts(Supplier<List<NodeInfo>> nodes) {
     return store.alerts(
         told -> AlertRules.ofMachine(nodes.get(), report(false).redundancy(), told));
@@ -118,7 +119,7 @@ final class MachineHealth implements AutoCloseable {
             }));
   }
 
-  /// Saves the damage that is known. The disks must still be open.
+  /// Saves the known damage. The disks must still be open.
   @Override
   public void close() {
     losses.save();

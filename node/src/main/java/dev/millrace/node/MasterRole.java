@@ -51,8 +51,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A voter of the catalog. While it leads, it also does everything that must run only once in a
-/// cluster. These duties begin with a term and end with it. Thread-safe.
+/// The master role, which makes this node a Raft voter of the catalog. While the node is the
+/// leader, it also runs the background tasks that must run only once per cluster. Those tasks start
+/// and stop with the leader's term. Thread-safe.
 final class MasterRole implements AutoCloseable {
 
   private static final Problem KEEP_KEYS =
@@ -150,7 +151,8 @@ final class MasterRole implements AutoCloseable {
     raft.start(this::lead);
   }
 
-  /// Any master makes backups, so that a disk at one of them works whichever leads.
+  /// Serves backup requests. Every master can make backups, so that a backup disk attached to one
+  /// master works no matter which master is the leader.
   private Registration serveBackups() {
     var store =
         new SnapshotWriter.Source(
@@ -180,7 +182,8 @@ final class MasterRole implements AutoCloseable {
     return Registration.of(master::close, ClusterBackupMasters.serve(master, network.procedures()));
   }
 
-  /// Until an upgrade is finished, each master has only its own settings.
+  /// Copies this node's alert settings into the catalog once its format supports them. Until that
+  /// upgrade is finished, each master uses only its own settings.
   private void copyAlertSettings() {
     if (raft.storedFormat() >= FeatureFormat.RELEASE_07) {
       alerts.copyFile(
@@ -199,7 +202,8 @@ final class MasterRole implements AutoCloseable {
   private Registration lead(Term begun) {
     Closer parts = new Closer();
     try {
-      // These end last, so that a hung disk does not keep the others running after the term.
+      // Tasks that use the disk are stopped last, so that a hung disk can't keep the other tasks
+      // running after the term.
       Closer diskUsers = parts.add(new Closer());
       CountedTerm term = new CountedTerm(begun, new CountedCatalog(begun.catalog()));
       Duties duties = context.duties().over(term.catalog());
@@ -345,7 +349,7 @@ final class MasterRole implements AutoCloseable {
         context.home().folder().resolve("catalog.copy"));
   }
 
-  /// Rotates the master key; absent when this master does not lead.
+  /// Rotates the master key, or returns empty if this master isn't the leader.
   Optional<KeyRotation> rotateKey() {
     return Optional.ofNullable(rotation).map(KeyRotationTask::run);
   }

@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /// Runs a monitor until the leader has heard from it, to train the JVM cache for `monitor` and
-/// `local`. A cluster node must be running on the home that the environment specifies.
+/// `local`. A cluster node must be running on `MILLRACE_HOME`.
 public final class MonitorTraining {
   private MonitorTraining() {}
 

@@ -14,14 +14,15 @@ import dev.millrace.net.trust.Credential;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// How a node of a cluster reaches the others, and how they reach it.
+/// The components through which a cluster node communicates with other nodes.
 record Network(
     Membership membership,
     Procedures procedures,
     DataConnections connections,
     Peers peers,
     DataPort port) {
-  /// Opens the data port. Sessions with the masters begin later, when the node's roles answer.
+  /// Opens the data port. Sessions with the masters start later, once the node's roles can handle
+  /// requests.
   static Network open(NodeContext context, MemberSettings settings, Closer closer) {
     Membership membership =
         closer.add(
@@ -50,14 +51,14 @@ record Network(
         port);
   }
 
-  /// This node's key, with its newest certificate and all above it.
+  /// Returns this node's private key with its newest certificate and the chain up to the root.
   ServerKey serverKey() {
     Credential own = membership.ownKey().newest();
     return new ServerKey(
         own.key(), Stream.concat(own.chain().stream(), Stream.of(membership.root())).toList());
   }
 
-  /// This node's roles, by the newest map.
+  /// Returns this node's roles according to the latest cluster map.
   Set<Role> roles() {
     return membership.map().member(membership.self()).map(Member::roles).orElse(Set.of());
   }

@@ -35,10 +35,10 @@ final class NodeAdmin implements Admin {
   private final int slots;
   private volatile String address = "embedded";
 
-  /// The tasks that the owner can start.
+  /// The maintenance tasks that the home's owner can start.
   ///
   /// @param catalogCheck reads and verifies the catalog's tables; throws CORRUPT_CATALOG
-  /// @param ledger as [Admin#ledger]
+  /// @param ledger implements [Admin#ledger]
   record Tasks(
       Scrubber scrubber,
       Runnable catalogCheck,

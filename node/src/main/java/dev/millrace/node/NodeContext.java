@@ -9,7 +9,7 @@ import dev.millrace.net.duty.Duties;
 import dev.millrace.node.cluster.Listeners;
 import java.security.SecureRandom;
 
-/// What all roles of a cluster's node are made from.
+/// The dependencies that all roles of a cluster node share.
 record NodeContext(
     Home home,
     NodeConfig config,
@@ -18,7 +18,8 @@ record NodeContext(
     SecureRandom random,
     NodeClock clock,
     Duties duties) {
-  /// Whether chunks travel under TLS.
+  /// Returns whether chunks are transferred over TLS. By default they are if the node's address is
+  /// public.
   boolean dataTls() {
     return config.cluster().dataTls().orElseGet(listeners::isPublic);
   }

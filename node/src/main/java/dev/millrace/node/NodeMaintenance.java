@@ -46,10 +46,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The maintenance of a node. It frees garbage, deletes orphans, scrubs, copies the catalog, and
-/// deletes old results. While the node runs, this happens on its own threads. It happens once more
-/// at the end of the node, when no one reads or writes any more. So a home that is only opened for
-/// short commands is maintained, too.
+/// Runs a standalone node's maintenance: collecting garbage, deleting orphaned chunks, scrubbing,
+/// copying the catalog and deleting old results. The tasks run on background threads while the node
+/// is up. A final round runs at shutdown, when nothing reads or writes any more, so that a home
+/// that is only opened for short commands is maintained too.
 final class NodeMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(NodeMaintenance.class);
 
@@ -130,7 +130,8 @@ final class NodeMaintenance {
         .allMatch(disk -> disk.freeBytes() - disk.headRoomBytes() < VolumePlacement.MIN_ROOM_BYTES);
   }
 
-  /// Copies the catalog and deletes what has expired. In a cluster the leading master does this.
+  /// Starts the background tasks that copy the catalog and delete expired data. In a cluster, the
+  /// leader runs them.
   static Registration keepCatalog(
       Catalog catalog,
       ContentStore content,
@@ -157,7 +158,9 @@ final class NodeMaintenance {
             }));
   }
 
-  /// @return false when the catalog can't keep the index of expiry yet
+  /// Deletes expired data.
+  ///
+  /// @return false if the catalog doesn't support the expiry index yet
   private static boolean expire(Catalog catalog, HomeTime time, NodeConfig config, IdSource ids) {
     Duration period = config.keepResults();
     Supplier<Set<VersionId>> inUse =
@@ -178,9 +181,9 @@ final class NodeMaintenance {
     var _ = new AuditExpiry(records, Audit.shortLived(records, time, ids), time).step();
   }
 
-  /// The last round, at the end of the node. It first shuts the catalog, so that no writer can
-  /// commit any more. So garbage can be freed at once, and no version will ever name a chunk that
-  /// the catalog does not know. What has failed before is tried again.
+  /// Runs the final round of maintenance at shutdown, and retries tasks that failed earlier. The
+  /// catalog is first closed to writers. Garbage can then be freed immediately, because no version
+  /// will ever refer to a chunk that the catalog doesn't know.
   void lastRound(SoleWriter proof) {
 
     try {
@@ -192,7 +195,9 @@ final class NodeMaintenance {
     }
   }
 
-  /// Noting the folders counts as the same duty, so its success must not hide a failed erasure.
+  /// Finishes pending erasures, and then closes the catalog to writers. Recording the shipped
+  /// folders counts as the same duty, so it is skipped after a failed erasure, which its success
+  /// would hide.
   private void finishWrites() {
     try {
       if (duties.runOnce(Duty.ERASURES, erasures()::step) && parts.time().dailyIsDue()) {
@@ -223,7 +228,9 @@ final class NodeMaintenance {
     runIf(changed, Duty.CATALOG_COPY, parts.copier()::step);
   }
 
-  /// @return false when it has run and failed
+  /// Runs a task if it is due or has failed before.
+  ///
+  /// @return false if the task ran and failed
   private boolean runIf(boolean due, Duty duty, Runnable step) {
     return !(due || duties.hasFailed(duty)) || duties.runOnce(duty, step);
   }

@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
-/// What a node of a cluster finds out about its own machine. No method blocks.
+/// The probes with which a cluster node checks its own disks, network link and connections. No
+/// method blocks.
 record NodeProbes(
     ConnectionChecks connections,
     DiskProbe disks,

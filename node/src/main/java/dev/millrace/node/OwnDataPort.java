@@ -11,8 +11,8 @@ import dev.millrace.net.member.MemberProxy;
 import java.nio.file.Path;
 import java.util.function.Function;
 
-/// Reaches the node of a home at its data port, with its own certificate. So the owner of a node
-/// without an API can administer it, and needs no token.
+/// Connects to a home's node on its data port, using the node's own certificate. This lets the
+/// owner administer a node that has no API, without a token.
 final class OwnDataPort {
   private OwnDataPort() {}
 

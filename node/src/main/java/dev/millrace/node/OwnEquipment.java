@@ -20,10 +20,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// What this node tells the masters that it can compute with. Thread-safe; does not block.
+/// Supplies the computing capabilities that this node reports to the masters: cores, memory,
+/// programs and sandbox properties. Thread-safe, and never blocks.
 ///
-/// It does not test the sandbox, which takes a second and changes the machine. A worker does that
-/// later ([Compute#advertise]), and so does `millrace doctor`.
+/// This class doesn't test the sandbox, which takes a second and has side effects on the machine. A
+/// worker runs that test later ([Compute#advertise]), and so does `millrace doctor`.
 final class OwnEquipment implements Supplier<Equipment> {
   private static final Path MEMORY = Path.of("/proc/meminfo");
   private static final Pattern TOTAL = Pattern.compile("MemTotal: +(\\d+) kB");
@@ -41,7 +42,7 @@ final class OwnEquipment implements Supplier<Equipment> {
     this.lastReport = lastReport;
   }
 
-  /// The digest by which jobs and their results name an instruction.
+  /// Returns the digest that identifies an instruction in jobs and their results.
   private static String digest(Instruction instruction) {
     Program program = new Program.Instruction(instruction.info().name(), List.of());
     return ResultKey.program(program, _ -> instruction.semantics()).toString();

@@ -21,14 +21,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Makes what [StartVariables] ask for. A wrong value ends the start. A store that is full or not
-/// yet upgraded starts without it, because only a running node can repair that.
+/// Creates the root key, buckets and event targets that the [StartVariables] request. An invalid
+/// value aborts startup. If the store is full or not yet upgraded, the node starts without the
+/// requested item, because only a running node can fix those conditions.
 record Provisioning(StartVariables wanted, Terminal terminal) {
   static Provisioning read(Terminal terminal) {
     return new Provisioning(StartVariables.read(terminal.context().environment()), terminal);
   }
 
-  /// Makes what the variables ask for. The call can be repeated.
+  /// Creates everything that the variables request. Idempotent.
   void apply(Service service) {
     Millrace store = service.as(Caller.HOME);
     if (!wanted.ignored().isEmpty()) {

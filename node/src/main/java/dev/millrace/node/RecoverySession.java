@@ -36,14 +36,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A home that is open without its catalog, to restore the catalog.
+/// Opens a home without its catalog, in order to restore, rebuild or roll back the catalog.
 final class RecoverySession implements AutoCloseable {
   private final Closer closer = new Closer();
   private final Home home;
   private final HomeTime time;
   private final RecoveryParts parts;
 
-  /// The message about what is kept of the previous state.
+  /// The note that tells the user which parts of the previous state are kept.
   private final String kept;
 
   private RecoverySession(Home home, Clock clock) {
@@ -94,7 +94,7 @@ final class RecoverySession implements AutoCloseable {
     return newest.isPresent() ? access.takeFrom(newest.get()) : access.suspend();
   }
 
-  /// Uses an open home, and closes it at the end.
+  /// Starts a session on an open home. Closing the session closes the home.
   ///
   /// @throws dev.millrace.base.MillraceException KEY_MISSING, CONFIGURATION
   static RecoverySession over(Home home, Clock clock) {
@@ -129,7 +129,7 @@ final class RecoverySession implements AutoCloseable {
     return List.of(new Figure("changes after the checkpoint", restored.entries()));
   }
 
-  /// A list to which the caller may add.
+  /// Returns notes about a restore for the user, as a mutable list.
   static List<String> notes(CatalogRecovery.Restored restored) {
     List<String> notes = new ArrayList<>();
     notes.add(

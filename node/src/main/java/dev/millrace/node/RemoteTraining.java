@@ -16,13 +16,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/// Runs typical commands over HTTPS, as another PC would, to train the JVM's cache for such PCs.
-/// The call is `RemoteTraining SAMPLE`, while a node runs on the home from the environment. This is
-/// a part of the launcher's build.
+/// Trains the JVM's startup cache for remote clients by running typical commands over HTTPS, as
+/// part of building the launcher.
+///
+/// Usage: `RemoteTraining SAMPLE`, while a node is running on `MILLRACE_HOME`.
 public final class RemoteTraining {
   private RemoteTraining() {}
 
-  /// Ends the process with the status of the first command that fails, or 0.
+  /// Exits with the status of the first command that fails, or 0.
   public static void main(String[] args) throws IOException {
     Path node = Path.of(Objects.requireNonNull(System.getenv("MILLRACE_HOME")));
     URI address = RunningNode.find(node).orElseThrow().address();

@@ -29,7 +29,8 @@ final class ResourceListing {
 
   private ResourceListing() {}
 
-  /// @param nodes takes the seconds of history
+  /// @param nodes returns each node's resource usage, given the number of seconds of history to
+  ///   include
   static void addTo(
       Handlers handlers, Supplier<Admin> admin, LongFunction<List<NodeResources>> nodes) {
     handlers.add(
@@ -49,7 +50,8 @@ final class ResourceListing {
     return seconds;
   }
 
-  /// Only administrators may learn the names of machines, so these are the names from job pages.
+  /// Builds the load list. Only administrators may see host names, so machines get the anonymous
+  /// names that job pages use.
   private static ResourceOperations.LoadList load(List<NodeResources> nodes, Workers workers) {
     return new ResourceOperations.LoadList(
         nodes.stream()

@@ -31,9 +31,9 @@ final class S3Listener implements AutoCloseable {
   private final int usualPort;
   private final boolean moved;
 
-  /// @param usualPort tried first when `s3.port` is not set
-  /// @param answered see [S3Server.Monitoring]
-  /// @throws MillraceException UNAVAILABLE when `s3.port` is set and can't be bound
+  /// @param usualPort the port to try first if `s3.port` is not set
+  /// @param answered called for each response; see [S3Server.Monitoring]
+  /// @throws MillraceException UNAVAILABLE if `s3.port` is set and can't be bound
   S3Listener(
       ApiListener.Place place,
       ServerCertificates certificates,
@@ -107,9 +107,9 @@ final class S3Listener implements AutoCloseable {
     };
   }
 
-  /// Follows the API onto the network and back, unless `s3.host` is set.
+  /// Enables or disables network access along with the API, unless `s3.host` is set.
   ///
-  /// @param address the one that clients are given; absent to listen on loopback alone
+  /// @param address the address to give to clients, or empty to listen only on loopback
   void listenOnNetwork(Optional<String> address) {
     if (place.web().s3().host().isEmpty()) {
       server.listenOnNetwork(address.isPresent());
@@ -122,7 +122,7 @@ final class S3Listener implements AutoCloseable {
     return url;
   }
 
-  /// A line for the person who started the node.
+  /// Describes the S3 endpoint for the user who started the node.
   String describe() {
     return "S3 is at "
         + url

@@ -38,7 +38,8 @@ final class S3Training {
     signer = new RequestSigner(key.accessKey(), key.secretKey(), Optional.empty(), "us-east-1");
   }
 
-  /// Fails only when nothing at all was stored: a busy machine may fail some requests.
+  /// Generates the load. Fails only if nothing at all was stored, because a busy machine may fail
+  /// some requests.
   void run(List<URI> endpoints) {
     List<CompletableFuture<Integer>> connections =
         IntStream.range(0, CONNECTIONS)

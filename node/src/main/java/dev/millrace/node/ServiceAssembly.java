@@ -24,11 +24,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Connects what callers use: the files, the service with its accounts and rights, and the endpoint
-/// for volunteers. One machine and each gateway of a cluster have the same. The service is made
-/// only when it is asked for, so that a file command does not pay for it. Thread-safe.
+/// Assembles the components that callers use: file operations, the service layer with its accounts
+/// and permissions, and the endpoint for volunteers. A standalone node and each gateway of a
+/// cluster use the same assembly. The service is created on demand, so that file commands don't pay
+/// for it. Thread-safe.
 final class ServiceAssembly {
-  /// Where files are kept. The assembly closes none of these.
+  /// The components that store files. The assembly doesn't close any of them.
   record Store(Catalog catalog, ContentStore content, VolumeLeases leases, MasterKeys keys) {}
 
   private final Store store;
@@ -56,15 +57,16 @@ final class ServiceAssembly {
         new LocalFiles(this.store.catalog(), store.content(), store.leases(), ids, requests::count);
   }
 
-  /// The files, without a check of rights. Their downloads count for the rules of retention.
+  /// Returns the file operations, without permission checks. Downloads through them are counted for
+  /// the retention rules.
   LocalFiles files() {
     return files;
   }
 
-  /// Makes the service, which the caller closes.
+  /// Creates the service, which the caller must close.
   ///
   /// @param engine serves [#files]
-  /// @param publicUrl the address at which people reach this node, once it is known
+  /// @param publicUrl the address at which users reach this node, once it is known
   /// @param shared reads the files of share links
   Service newService(
       Millrace engine,
@@ -96,7 +98,7 @@ final class ServiceAssembly {
     return new EventSender(store.catalog(), store.keys(), duties);
   }
 
-  /// Makes the endpoint for volunteers, which the caller closes before the service.
+  /// Creates the endpoint for volunteers. The caller must close it before the service.
   VolunteerEndpoint newVolunteerEndpoint(Service service, ProxyWorkers host) {
     return new VolunteerEndpoint(service.volunteers(), host, ids, duties);
   }

@@ -22,12 +22,12 @@ import dev.millrace.volumes.StoreUsage;
 import dev.millrace.worker.data.ClusterData;
 import java.util.Optional;
 
-/// A node's disks in the service of its cluster. Every node has this part. The leading master
-/// places volumes only on those that have the role `storage`.
+/// Makes a node's disks available to its cluster. Every node has this component, but the leader
+/// places volumes only on nodes with the `storage` role.
 ///
-/// @param nodes the chunks of all storage nodes, this one included
-/// @param contentPool the memory of all readers and writers of files in this process
-/// @param taskData what the workers of this node read and write
+/// @param nodes gives access to the chunks on all storage nodes, including this one
+/// @param contentPool the buffers shared by all file readers and writers in this process
+/// @param taskData the data that this node's workers read and write
 record StorageRole(
     DiskSet diskSet,
     Disks disks,

@@ -29,12 +29,12 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// What `health` and the alerts say about all but disks and nodes. One machine and the leader of a
-/// cluster have the same. Thread-safe.
+/// Collects the problems and alerts that concern neither disks nor nodes, such as those of backups,
+/// rules and the clock. It is used by a standalone node and by a cluster's leader. Thread-safe.
 ///
-/// @param duties of all nodes; does not block
-/// @param peakMillis gives the latest time that an entry of the catalog has had
-/// @param format gives the feature format in force
+/// @param duties returns the background task states of all nodes, without blocking
+/// @param peakMillis returns the latest timestamp that any catalog entry has had
+/// @param format returns the feature format in effect
 record StoreHealth(
     Catalog catalog,
     MasterKeys keys,
@@ -74,7 +74,8 @@ record StoreHealth(
         .flatMap(List::stream);
   }
 
-  /// One record that can't be read must not hide all other problems, or fail the probes.
+  /// Reads one source of problems, and reports a non-retryable failure as a problem too. One
+  /// unreadable record must not hide all other problems or fail the health probes.
   private static List<Problem> read(String what, Supplier<List<Problem>> problems) {
     try {
       return problems.get();
@@ -90,10 +91,10 @@ record StoreHealth(
     }
   }
 
-  /// Adds the alerts to those about disks and nodes.
+  /// Returns a function that adds the store's alerts to the alerts about disks and nodes.
   ///
-  /// @param machines gives those that hold from those that were told. It must call [#problems] or
-  ///   [#addTo], which find the doubted results
+  /// @param machines computes the active disk and node alerts, given the alerts that were already
+  ///   sent. It must call [#problems] or [#addTo], which find the doubted results
   UnaryOperator<Map<String, String>> alerts(UnaryOperator<Map<String, String>> machines) {
     return ServiceAlerts.and(
         catalog,

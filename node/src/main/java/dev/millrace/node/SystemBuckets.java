@@ -10,12 +10,12 @@ import dev.millrace.rights.accounts.StoredSandboxPolicy;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The buckets of Millrace itself.
+/// Creates the buckets that Millrace uses internally.
 final class SystemBuckets {
   private SystemBuckets() {}
 
-  /// Creates the missing ones. A store without any bucket is new, and first gets its sandbox
-  /// policy.
+  /// Creates any missing system buckets. A store with no buckets at all is new, so its sandbox
+  /// policy is initialized first.
   static void ensure(Catalog catalog, StoragePolicy policy) {
     Set<BucketName> present =
         CatalogQuery.ListBuckets.all(catalog::query).map(Bucket::name).collect(Collectors.toSet());

@@ -5,15 +5,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Runs typical commands in one process, to train the JVM's cache of loaded classes and profiles.
-/// The call is `Training SAMPLE`. It uses the home from the environment, or the node that runs on
-/// it. Answers are written to the folder of the sample. This is a part of the launcher's build.
+/// Trains the JVM's cache of loaded classes and profiles by running typical commands in one
+/// process, as part of building the launcher.
+///
+/// Usage: `Training SAMPLE`. The commands use the home from the environment, or the node that is
+/// running on it. Results are written to the sample's folder.
 public final class Training {
   static final String USER = "trainee";
 
   private Training() {}
 
-  /// Ends the process with the status of the first command that fails, or 0.
+  /// Exits with the status of the first command that fails, or 0.
   public static void main(String[] args) {
     System.exit(run(args[0]));
   }

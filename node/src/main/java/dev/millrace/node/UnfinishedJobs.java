@@ -17,17 +17,17 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 
-/// Decides which jobs continue after a restart. It uses the file `plugin-jobs` of the home.
+/// Decides which jobs are resumed after a restart, using the home's `plugin-jobs` file.
 ///
-/// A job does not continue when the node ended abnormally twice during it (out of memory, killed,
-/// or a power cut) and no task was recorded in between. Such a job might end the node again at
-/// every start. A job that makes progress each time continues, however often the node ends. A job
-/// whose plug-in was replaced does not continue, because it would mix the pieces of two programs.
+/// A job isn't resumed if the node crashed twice while running it (out of memory, killed, or a
+/// power cut) and no task was recorded in between, because it might crash the node at every start.
+/// A job that makes progress each time is resumed however often the node crashes. A job whose
+/// plug-in was replaced isn't resumed, because its result would mix the output of two programs.
 ///
-/// Nothing is written when a job begins. So after an abnormal end the job is not in the file, and
-/// this shows that it was running. Not thread-safe. The balancer asks about one job after another.
+/// Nothing is written when a job starts, so an unfinished job that is missing from the file was
+/// running during a crash. Not thread-safe: the balancer checks one job at a time.
 final class UnfinishedJobs implements ResumeRule {
-  /// The number of abnormal ends that a job may survive.
+  /// The number of crashes without progress after which a job is still resumed.
   private static final int MAX_ABNORMAL_ENDS = 1;
 
   private final NodeId node;
@@ -80,11 +80,11 @@ final class UnfinishedJobs implements ResumeRule {
               Optional.of(node)));
     }
     current = current.withResumed(job.id(), recordedTasks, ends);
-    write(current); // before the job can end the node
+    write(current); // before the job can crash the node
     return Optional.empty();
   }
 
-  /// @param plugin the instruction of the job's plug-in, or an empty text
+  /// @param plugin the name of the plug-in instruction that the job runs, or an empty string
   private static String abnormalEndMessage(Job job, String plugin, int recordedTasks) {
     String what = "job " + job.id() + ": the node ended abnormally twice while ";
     if (!plugin.isEmpty()) {

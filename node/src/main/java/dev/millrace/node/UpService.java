@@ -14,11 +14,12 @@ import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs `millrace up` on one machine: a node that serves its API until it is asked to stop.
+/// Runs `millrace up` for a standalone node, which serves its API until it is asked to stop.
 final class UpService {
   private static final Logger LOG = LoggerFactory.getLogger(UpService.class);
 
-  /// The variable that names the unit of systemd that runs this node, or is about to.
+  /// The environment variable with the name of the systemd unit that runs this node, or is about
+  /// to.
   private static final String UNIT = "MILLRACE_UNIT";
 
   private UpService() {}

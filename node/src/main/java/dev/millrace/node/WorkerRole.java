@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The workers of a node of a cluster. Every node answers the primary balancer, but only one with
-/// the role `worker` offers its own slots. The node's thread calls [#step] and [#close].
+/// Hosts the workers of a cluster node. Every node responds to the primary balancer, but only a
+/// node with the `worker` role offers its own slots. The node's thread calls [#step] and [#close].
 final class WorkerRole implements AutoCloseable {
   private final Compute compute;
   private final Duties duties;
@@ -28,7 +28,7 @@ final class WorkerRole implements AutoCloseable {
     this.host = new WorkerHost(context.home().node(), network.procedures(), context.random());
   }
 
-  /// Offers this node's slots as soon as it has the role. No command takes that role away.
+  /// Offers this node's slots as soon as it has the worker role. No command removes that role.
   void step(Set<Role> roles) {
     if (own == null && roles.contains(Role.WORKER)) {
       LocalWorker worker = compute.worker(data);
@@ -37,12 +37,12 @@ final class WorkerRole implements AutoCloseable {
     }
   }
 
-  /// Offers the foreign workers that connect to this node.
+  /// Returns a host for the external workers that connect to this node, such as volunteers.
   ProxyWorkers proxyWorkers(Clock clock) {
     return new ProxyWorkers(compute.programs(), data, host::add, clock);
   }
 
-  /// How many tasks are under way. Any thread may ask.
+  /// Returns the number of tasks in progress. May be called from any thread.
   int busy() {
     return host.status().size();
   }

@@ -24,21 +24,23 @@ import java.util.Optional;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 
-/// A gateway's way to the jobs of its cluster. A call goes to the primary balancer, and to the next
-/// one after a takeover. The gateway reads the bytes of answers from the storage nodes itself.
-/// Thread-safe.
+/// Gives a gateway access to its cluster's jobs. Calls go to the primary balancer, and are retried
+/// at its successor after a failover. The gateway reads job results directly from the storage
+/// nodes. Thread-safe.
 public final class BalancerClient implements AutoCloseable {
-  /// How long to wait for the leading master to name the primary. Several elections fit into it.
+  /// How long to wait for the leader to say which balancer is the primary. This is long enough for
+  /// several elections.
   private static final Duration LOOK_UP = Duration.ofSeconds(9);
 
-  /// How long a call is repeated after its first failure, while the masters answer.
+  /// How long a call is retried after its first failure, as long as the masters respond.
   private static final Duration TAKEOVER = Duration.ofSeconds(30);
 
-  /// How long a caller who waits for a job goes on asking, also while no master leads. Other calls
-  /// fail after one [#LOOK_UP] then.
+  /// How long a caller that is waiting for a job keeps retrying, even while there is no leader.
+  /// Without a leader, other calls fail after one [#LOOK_UP].
   private static final Duration OUTAGE = Duration.ofSeconds(60);
 
-  /// The timeout of one request for a job's answer. The primary holds it for a second at most.
+  /// The timeout of one request for a job's result. The primary holds the request for at most a
+  /// second.
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration PAUSE = Duration.ofMillis(100);
@@ -50,7 +52,7 @@ public final class BalancerClient implements AutoCloseable {
   private final Registration watching;
   private volatile Optional<NodeId> known = Optional.empty();
 
-  /// @param contexts for connections to the data ports of members
+  /// @param contexts returns the TLS context for connecting to a member's data port
   public BalancerClient(
       ClusterView view, Peers peers, Function<NodeId, SSLContext> contexts, Clock clock) {
     this.view = view;
@@ -74,7 +76,8 @@ public final class BalancerClient implements AutoCloseable {
         primary -> peers.call(primary.id(), BalancerCalls.ANSWER, position, ANSWER_TIMEOUT));
   }
 
-  /// The connections to a stopped process stay open, so its callers would go on waiting.
+  /// Aborts calls to suspect and lost nodes. Connections to a suspended process stay open, so their
+  /// callers would otherwise keep waiting.
   private void leaveSilentNodes() {
     view.map().members().stream().filter(BalancerClient::silent).forEach(members::breakOff);
   }
@@ -134,7 +137,7 @@ public final class BalancerClient implements AutoCloseable {
         "cluster: no balancer (job scheduler) is available: see 'millrace balancers'");
   }
 
-  /// Breaks off the calls that are under way.
+  /// Aborts the calls in progress.
   @Override
   public void close() {
     watching.close();

@@ -40,18 +40,18 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the master keys of a master or a gateway equal to those of the leading master.
+/// Keeps the master keys on a master or gateway (a *holder*) in sync with the leader's.
 /// Thread-safe.
 ///
 /// A rotation has three steps:
 ///
-/// 1. Every holder gets the new key, or is lost. It only opens with the key.
-/// 2. The catalog records the key. A key that is not recorded was never used, and is replaced.
-/// 3. Every holder seals with it.
+/// 1. Every holder that isn't lost receives the new key, but uses it only to decrypt.
+/// 2. The catalog records the key. A key that isn't recorded was never used, and is replaced.
+/// 3. Every holder starts encrypting with the key.
 ///
-/// A master that missed the rotation may become the leader. It sees the record, and gets the key
-/// from another holder before it does anything. Keys are fetched and never pushed, so a deposed
-/// leader can't replace one.
+/// A master that missed the rotation may become the leader. It then sees the record, and fetches
+/// the key from another holder before doing anything else. Keys are always fetched and never
+/// pushed, so a deposed leader can't replace one.
 public final class ClusterKeys {
   /// Sends the fingerprint of the caller's key, and gets the leader's ring with its prepared key.
   private static final Procedure<KeyFingerprint, Bytes> FETCH =
@@ -67,10 +67,11 @@ public final class ClusterKeys {
   private static final KeyFingerprint NO_KEY = new KeyFingerprint(0, Bytes.EMPTY);
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-  /// How long each holder has to share its ring, while the cluster waits for its leader.
+  /// How long each holder may take to share its key ring with a new leader, for which the cluster
+  /// is waiting.
   private static final Duration SHARE_WITHIN = Duration.ofSeconds(3);
 
-  /// How long a rotation waits for a holder that neither answers nor is lost.
+  /// How long a rotation waits for a holder that doesn't respond but hasn't been declared lost.
   private static final Duration SILENT_HOLDER = Duration.ofMinutes(1);
 
   private static final Duration PAUSE = Duration.ofMillis(250);
@@ -84,7 +85,7 @@ public final class ClusterKeys {
   private final Clock clock;
   private final Semaphore rotating = new Semaphore(1);
 
-  /// @param changed told when the keys may have changed
+  /// @param changed called when the keys may have changed
   public ClusterKeys(
       MasterKeys keys, ClusterView view, Peers peers, Runnable changed, Clock clock) {
     this.keys = keys;
@@ -101,7 +102,7 @@ public final class ClusterKeys {
     return MasterKeys.receive(file, peers.callLeader(FETCH, NO_KEY, TIMEOUT), random);
   }
 
-  /// Follows the leading master's keys.
+  /// Keeps this node's keys in sync with the leader's until the returned registration is closed.
   public Registration follow(Procedures procedures, Duties duties) {
     var mapChanged = new Wakeup();
     return Registration.of(
@@ -125,8 +126,8 @@ public final class ClusterKeys {
             }));
   }
 
-  /// Fetches the leader's keys. Calls take turns, so that an older answer is not adopted after a
-  /// newer one.
+  /// Fetches the leader's keys. Calls are serialized, so that an older response can't be applied
+  /// after a newer one.
   private synchronized Done refresh() {
     adopt(peers.callLeader(FETCH, keys.mark(), TIMEOUT));
     return Done.DONE;
@@ -143,10 +144,10 @@ public final class ClusterKeys {
     }
   }
 
-  /// Gives the keys out while this master leads.
+  /// Serves the keys to other holders while this master is the leader.
   ///
-  /// @throws MillraceException UNAVAILABLE when this master lacks the key in use, and no holder of
-  ///   it answers
+  /// @throws MillraceException UNAVAILABLE if this master lacks the current key, and no node that
+  ///   has it responds
   public Registration lead(Term term, KeyRegister register, Procedures procedures) {
     obtain(register.keyInUse());
     return procedures.serve(
@@ -189,11 +190,11 @@ public final class ClusterKeys {
     }
   }
 
-  /// Makes a new key the current one at all holders that are not lost.
+  /// Makes a new key the current key on all holders that are not lost.
   ///
-  /// @return its number
-  /// @throws MillraceException PRECONDITION_FAILED when one of them, or half of the masters, did
-  ///   not get it. The key is not in use then
+  /// @return the number of the new key
+  /// @throws MillraceException PRECONDITION_FAILED if one of those holders, or at least half of the
+  ///   masters, didn't receive the key. In that case the key is not used
   public int rotate(KeyRegister register) {
     alone(() -> {
       KeyFingerprint key = prepare(register);
@@ -216,8 +217,8 @@ public final class ClusterKeys {
     return keys.current();
   }
 
-  /// Excludes [#refresh], so that a deposed leader does not replace a key that it has acknowledged
-  /// to its successor.
+  /// Prepares a new key. This is mutually exclusive with [#refresh], so that a deposed leader can't
+  /// replace a key that it has acknowledged to its successor.
   private synchronized KeyFingerprint prepare(KeyRegister register) {
     use(register.settledKey());
     return keys.prepareKey();
@@ -252,7 +253,7 @@ public final class ClusterKeys {
     }
   }
 
-  /// Asks a holder to fetch the keys, and returns why it did not.
+  /// Asks a holder to fetch the keys, and returns the failure, if any.
   private Optional<MillraceException> tell(NodeId holder) {
     try {
       peers.call(holder, REFRESH, Done.DONE, TIMEOUT);
@@ -266,7 +267,8 @@ public final class ClusterKeys {
     return view.map().members().stream().filter(member -> Service.KEYS.admits(member.roles()));
   }
 
-  /// Runs a change of the leader's ring. Two at once could give one number to two keys.
+  /// Changes the leader's key ring, or fails if another change is in progress. Concurrent changes
+  /// could give two keys the same number.
   private void alone(Runnable change) {
     if (!rotating.tryAcquire()) {
       throw refusal("the keys are being changed: wait a moment");

@@ -18,8 +18,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 
-/// The administration at a gateway of a cluster. Disks and the sandbox are those of this node, a
-/// scrub goes to every storage node, and the leading master answers the rest.
+/// Routes administrative calls on a cluster's gateway. Disk and sandbox calls apply to this node, a
+/// full scrub goes to every storage node, and cluster-wide calls go to the leader.
 final class GatewayAdmin implements Admin {
   private static final ScrubSummary NOTHING = new ScrubSummary(0, 0, List.of(), 0, 0, 0);
 

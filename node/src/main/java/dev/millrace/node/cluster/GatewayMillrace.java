@@ -19,13 +19,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
-/// A cluster as one of its gateways serves it. Files are read and written here. The administration
-/// of the cluster is passed on to the leading master.
+/// The view of a cluster that a gateway serves. The gateway reads and writes files itself, and
+/// forwards cluster administration to the leader.
 public final class GatewayMillrace implements Millrace {
-  /// Several elections fit into this time. With a last attempt at a silent master it is 15 s.
+  /// How long to search for the leader, which is long enough for several elections. Including a
+  /// final attempt at an unresponsive master, the search takes 15 s.
   private static final Duration SEARCH = Duration.ofSeconds(9);
 
-  /// An attempt that lasted longer was not spent on finding out that its master is silent.
+  /// The time needed to find out that a master is unresponsive. A longer attempt was waiting for
+  /// something else, and isn't deducted from the search time.
   private static final Duration SILENT_ATTEMPT = Duration.ofSeconds(7);
 
   private final Files files;
@@ -36,8 +38,8 @@ public final class GatewayMillrace implements Millrace {
   private final Jobs jobs;
   private final Admin admin;
 
-  /// @param own administers this node alone
-  /// @param contexts for connections to the data ports of members
+  /// @param own administers only this node
+  /// @param contexts returns the TLS context for connecting to a member's data port
   public GatewayMillrace(
       Files files,
       Supplier<Plans> plans,
@@ -54,8 +56,8 @@ public final class GatewayMillrace implements Millrace {
     this.admin = new GatewayAdmin(own, members.leader(this::atLeader), view, members::admin);
   }
 
-  /// A call can wait at the leader for a long time, for example for a rotation of the keys. When
-  /// that leader fails, the search for the next one has its full time.
+  /// Runs a call on the leader. Some calls, such as a key rotation, wait there for a long time. If
+  /// the leader fails during such a call, the search for its successor still gets the full time.
   private <T> T atLeader(Function<Member, T> call) {
     Clock clock = Clock.system();
     Optional<NodeId> leader = view.map().leader().filter(id -> !view.unreachable().contains(id));
@@ -100,7 +102,7 @@ public final class GatewayMillrace implements Millrace {
     return admin;
   }
 
-  /// Breaks off the calls to other members.
+  /// Aborts the calls to other members.
   @Override
   public void close() {
     members.close();

@@ -40,7 +40,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// The administration of a cluster at its leading master, for one term. Thread-safe.
+/// Implements cluster administration on the leader, for the duration of one term. Thread-safe.
 public final class LeaderAdmin implements ClusterAdmin {
   private static final int MAX_TOKEN_USES = 1024;
   private static final Duration LONGEST_TOKEN_LIFETIME = Duration.ofDays(365);
@@ -55,10 +55,10 @@ public final class LeaderAdmin implements ClusterAdmin {
   private final Supplier<List<Problem>> moreProblems;
   private final AtomicBoolean changing = new AtomicBoolean();
 
-  /// The duties that give out leases.
+  /// The controllers that grant leases to monitors and balancers.
   public record Controllers(MonitorController monitors, BalancerController balancers) {}
 
-  /// @param moreProblems those of the leader's other duties
+  /// @param moreProblems supplies the problems that the leader's other background tasks have found
   public LeaderAdmin(
       Term term,
       MemberRegistry memberRegistry,
@@ -243,7 +243,7 @@ public final class LeaderAdmin implements ClusterAdmin {
         }
       }
       for (NodeStatus node : nodes) {
-        // It may be starting with another version than the one that it has reported.
+        // A node that isn't open may be restarting with a different version than it last reported.
         if (node.member().liveness() != Liveness.OPEN) {
           throw refusal(
               node.member().id(),

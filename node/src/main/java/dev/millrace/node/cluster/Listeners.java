@@ -22,39 +22,40 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/// Where a node of a cluster listens. A file in its home keeps the choice, so that a plain
-/// `millrace up` starts the node where it was. The file has one line:
+/// The addresses on which a cluster node listens. They are saved in a file in its home, so that a
+/// plain `millrace up` reuses them. The file has one line:
 ///
 /// ```
 /// LISTEN ADVERTISE CONTROL-PORT DATA-PORT RAFT-PORT API-PORT
 /// ```
 ///
-/// @param bind the address of the ports for other nodes
-/// @param apiBind the address of the API
-/// @param addresses what the other nodes are told
+/// @param bind the bind address of the ports that other nodes use
+/// @param apiBind the bind address of the API
+/// @param addresses the addresses that are advertised to other nodes
 public record Listeners(String bind, String apiBind, Addresses addresses) {
   private static final String AUTO = "auto";
   private static final String FIRST_START = "auto auto 7300 7301 7302 9001";
 
-  /// Free ports are chosen below those that Linux gives to outgoing connections, so that they are
-  /// still free at the next start.
+  /// Free ports are chosen below Linux's ephemeral port range, so that they are still free at the
+  /// next start.
   private static final int FIRST_FREE_PORT = 10_000;
 
   private static final int LAST_FREE_PORT = 32_000;
   private static final int TRIES = 100;
 
-  /// A port is chosen seconds before it is bound. So that nodes that start together choose
-  /// different ones, each process begins with a block of this many ports, which follows from its
-  /// id.
+  /// The size of the block of ports that a process tries first. A port is chosen seconds before it
+  /// is bound, so the block is derived from the process ID to keep nodes that start together from
+  /// choosing the same ports.
   private static final int PORTS_PER_PROCESS = 8;
 
-  /// The next blocks belong to the processes that were started next.
+  /// How many blocks to skip between attempts. Adjacent blocks belong to the processes that were
+  /// started just after this one.
   private static final int BLOCKS_BETWEEN_TRIES = 1009;
 
-  /// Chooses the addresses by the settings and by the last start, and checks that they are free.
+  /// Chooses the addresses from the settings and the previous start, and checks that they are free.
   ///
-  /// @param master the host of any master; absent for the first node of a cluster
-  /// @param pid of this process
+  /// @param master the host of any master, or empty for the first node of a cluster
+  /// @param pid the ID of this process
   /// @throws MillraceException CONFIGURATION
   public static Listeners choose(Path file, Listen wanted, Optional<String> master, long pid) {
     String line = read(file);
@@ -128,7 +129,8 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
   }
 
   private record Ports(Set<Integer> taken, boolean remembered, long pid) {
-    /// Each of a node's ports has its own place in a block, so none displaces a remembered one.
+    /// Returns the port to try. Each of a node's ports has a fixed position in the block, so that a
+    /// new choice can't take a port that was saved for another purpose.
     private int candidate(int attempt) {
       long block = pid + (long) attempt * BLOCKS_BETWEEN_TRIES;
       return FIRST_FREE_PORT
