@@ -11,7 +11,6 @@ import dev.millrace.model.StepResult;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.PublishStep;
 import dev.millrace.model.task.StepReport;
-import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.proto.Answer;
 import dev.millrace.wire.proto.Command;
 import dev.millrace.wire.proto.Query;
@@ -24,17 +23,24 @@ import java.util.stream.Collectors;
 /// Converts steps, their reports and their results to messages, and back. Reading throws the same
 /// failures as [ValueCodec].
 public final class StepCodec {
-  /// Encodes a worker's request to list the files in its step's binds.
-  public static final Codec<ListRequest> LIST_REQUEST =
-      Codec.of(
-          Query.ListObjects.parser(),
-          request -> QueryCodec.message(new CatalogQuery.ListObjects(request)),
-          QueryCodec::fromProto);
-
-  public static final Codec<ListPage> LIST_PAGE =
-      Codec.of(Answer.Listing.parser(), CallValueCodec::write, CallValueCodec::read);
-
   private StepCodec() {}
+
+  /// Encodes a worker's request to list the files in its step's binds.
+  public static Query.ListObjects writeListRequest(ListRequest request) {
+    return QueryCodec.message(new CatalogQuery.ListObjects(request));
+  }
+
+  public static ListRequest readListRequest(Query.ListObjects message) {
+    return QueryCodec.fromProto(message);
+  }
+
+  public static Answer.Listing writeListPage(ListPage page) {
+    return CallValueCodec.write(page);
+  }
+
+  public static ListPage readListPage(Answer.Listing message) {
+    return CallValueCodec.read(message);
+  }
 
   static StepRow write(Step step) {
     StepRow.Builder row =

@@ -1,5 +1,7 @@
 package dev.millrace.wire.keys;
 
+import dev.millrace.wire.proto.Query;
+import dev.millrace.wire.proto.Answer;
 import com.google.protobuf.ByteString;
 import dev.millrace.base.Bytes;
 import dev.millrace.model.ChunkId;
@@ -116,7 +118,7 @@ public final class KeyCalls {
 
   /// A page of a step's binds, as they were when the step was accepted. Since release 0.7.
   public static final Procedure<Permitted<ListRequest>, ListPage> LIST_BOUND =
-      permitted("list-bound", StepCodec.LIST_REQUEST, StepCodec.LIST_PAGE);
+      permitted("list-bound", Codec.of(Query.ListObjects.parser(), StepCodec::writeListRequest, StepCodec::readListRequest), Codec.of(Answer.Listing.parser(), StepCodec::writeListPage, StepCodec::readListPage));
 
   /// Returns a page of recorded task results, starting after the given task or from the beginning.
   public static final Procedure<Permitted<Optional<TaskId>>, Page<TaskResult>> RESULTS =
