@@ -1,7 +1,5 @@
 package dev.millrace.wire.keys;
 
-import dev.millrace.wire.proto.Query;
-import dev.millrace.wire.proto.Answer;
 import com.google.protobuf.ByteString;
 import dev.millrace.base.Bytes;
 import dev.millrace.model.ChunkId;
@@ -24,8 +22,10 @@ import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
+import dev.millrace.wire.proto.Answer;
 import dev.millrace.wire.proto.KeyMessages;
 import dev.millrace.wire.proto.ObjectRefRow;
+import dev.millrace.wire.proto.Query;
 import dev.millrace.wire.proto.WrappedKeyRow;
 import dev.millrace.wire.seal.DataKey;
 import dev.millrace.wire.seal.Permit;
@@ -118,7 +118,11 @@ public final class KeyCalls {
 
   /// A page of a step's binds, as they were when the step was accepted. Since release 0.7.
   public static final Procedure<Permitted<ListRequest>, ListPage> LIST_BOUND =
-      permitted("list-bound", Codec.of(Query.ListObjects.parser(), StepCodec::writeListRequest, StepCodec::readListRequest), Codec.of(Answer.Listing.parser(), StepCodec::writeListPage, StepCodec::readListPage));
+      permitted(
+          "list-bound",
+          Codec.of(
+              Query.ListObjects.parser(), StepCodec::writeListRequest, StepCodec::readListRequest),
+          Codec.of(Answer.Listing.parser(), StepCodec::writeListPage, StepCodec::readListPage));
 
   /// Returns a page of recorded task results, starting after the given task or from the beginning.
   public static final Procedure<Permitted<Optional<TaskId>>, Page<TaskResult>> RESULTS =

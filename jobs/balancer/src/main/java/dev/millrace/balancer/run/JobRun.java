@@ -572,7 +572,7 @@ public final class JobRun {
     meter.answered(bytes);
   }
 
-  /// @param usableSlots the number of slots that this job can expect to use
+  /// Returns the job's progress, assuming that it can use `usableSlots` slots.
   public JobProgress progress(long now, int usableSlots) {
     boolean goesOn =
         switch (phase) {
