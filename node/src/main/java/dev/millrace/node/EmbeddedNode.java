@@ -171,8 +171,7 @@ public final class EmbeddedNode implements Millrace {
     closer.add(maintenance.start());
     this.jobs = balancer;
     this.records = catalog;
-    // Audit log entries bypass the change counter. Otherwise every read would cause the catalog to
-    // be copied.
+    // Audit log entries bypass the change counter, or every read would trigger a catalog copy.
     this.forCommand = () -> new HomeCommand(this, raft, ids, clock);
     this.backups = closer.add(new MachineBackups(home, raft, store, content, config, ids, duties));
     this.admin =

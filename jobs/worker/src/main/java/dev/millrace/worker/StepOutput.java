@@ -9,7 +9,8 @@ import dev.millrace.model.task.TaskOrder;
 import dev.millrace.program.TaskContext;
 import dev.millrace.wire.task.StepTable;
 import dev.millrace.worker.data.TaskData;
-import dev.millrace.worker.step.StepCall;
+import dev.millrace.worker.executable.StepCall;
+import dev.millrace.worker.step.StepRun;
 import dev.millrace.worker.step.StepWriter;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ final class StepOutput extends TaskOutput {
 
   /// Runs the step. Everything that it wrote is durable afterwards.
   void run(LogTail stdout, TaskContext context) {
-    report = call.execute(data, writer, stdout::add, context);
+    report = new StepRun(call).execute(data, writer, stdout::add, context);
   }
 
   @Override

@@ -34,7 +34,6 @@ import dev.millrace.worker.data.DataFile;
 import dev.millrace.worker.data.TaskData;
 import dev.millrace.worker.each.EachCall;
 import dev.millrace.worker.scratch.EncryptedScratch;
-import dev.millrace.worker.step.StepCall;
 import dev.millrace.worker.view.Views;
 import dev.millrace.worker.view.WithPaths;
 import java.lang.ref.WeakReference;

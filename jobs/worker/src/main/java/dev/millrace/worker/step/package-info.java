@@ -1,8 +1,8 @@
 /// Runs the steps of pipelines: commands in an image that see stored files at paths of their
 /// choice, and whose changes are published afterwards.
 ///
-/// Start with [dev.millrace.worker.step.StepCall]. It attaches the step's binds from a `Snapshot`
-/// to a [dev.millrace.worker.scratch.ScratchTree], and mounts a few of the tree's folders in the
+/// Start with [dev.millrace.worker.step.StepRun]. It attaches the step's binds from a `Snapshot` to
+/// a [dev.millrace.worker.scratch.ScratchTree], and mounts a few of the tree's folders in the
 /// sandbox (`MountPoints`). Without FUSE it mounts a `TreeCopy` instead. When the command has
 /// ended, `Changes` compares each writable bind with the snapshot, and
 /// [dev.millrace.worker.step.StepWriter] stores the new bytes and builds the task's report.

@@ -56,6 +56,8 @@ public final class LifecycleExpiry {
   private final IdSource ids;
   private final long dayMillis;
 
+  /// Creates the task that applies lifecycle rules.
+  ///
   /// @param clock must not follow a system clock that is briefly ahead
   /// @param day the length of a day, which only tests shorten
   public LifecycleExpiry(Catalog catalog, Clock clock, IdSource ids, Duration day) {

@@ -72,6 +72,8 @@ public final class Scrubber {
   private final Clock clock;
   private final ScrubTimes times;
 
+  /// Creates a scrubber for the given disks.
+  ///
   /// @param timesFile the file that records when each volume was last scrubbed
   public Scrubber(Disks store, ChunkRepair repair, Schedule schedule, Clock clock, Path timesFile) {
     this.store = store;

@@ -1,26 +1,20 @@
 package dev.millrace.worker.step;
 
 import dev.millrace.base.BlockOutput;
-import dev.millrace.base.Bytes;
-import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Step;
 import dev.millrace.model.task.StepReport;
-import dev.millrace.program.Call;
-import dev.millrace.program.Combine;
-import dev.millrace.program.PieceInput;
 import dev.millrace.program.StoredFile;
 import dev.millrace.program.TaskContext;
 import dev.millrace.sandbox.ImageRoot;
-import dev.millrace.sandbox.Sandbox;
 import dev.millrace.worker.data.DataFile;
 import dev.millrace.worker.data.TaskData;
 import dev.millrace.worker.executable.ContainerRun;
 import dev.millrace.worker.executable.Environments;
+import dev.millrace.worker.executable.StepCall;
 import dev.millrace.worker.executable.UnpackedImage;
-import dev.millrace.worker.scratch.EncryptedScratch;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,47 +23,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The call that runs a step's single task. The balancer also creates one, but only to plan the
-/// job.
-///
-/// @param image the stored container image
-public record StepCall(
-    Step step,
-    Optional<ObjectRef> image,
-    JobOptions options,
-    Machine machine,
-    List<String> notLimited)
-    implements Call {
-  /// The worker's components that are needed to run steps.
-  ///
-  /// @param scratch empty in a process that runs no steps
-  public record Machine(
-      Sandbox sandbox, Environments environments, Optional<EncryptedScratch> scratch) {}
+/// Runs a step's command on this worker, and collects what it changed.
+public final class StepRun {
+  private final Step step;
+  private final Optional<ObjectRef> image;
+  private final JobOptions options;
+  private final StepCall.Machine machine;
 
   /// Receives the bytes of a stream for the live log.
   public interface Log {
     void add(byte[] source, int offset, int length);
   }
 
-  @Override
-  public Combine combine() {
-    return new Combine.Files();
-  }
-
-  @Override
-  public boolean repeatable() {
-    return false;
-  }
-
-  /// Fails, because a step needs the store. Workers call [#execute] instead.
-  @Override
-  public Bytes run(PieceInput input, OutputStream output, TaskContext context) {
-    throw notHere();
-  }
-
-  private static MillraceException notHere() {
-    return new MillraceException(
-        ErrorCode.UNSUPPORTED, "step: only the workers of the cluster run steps: submit it there");
+  public StepRun(StepCall call) {
+    this.step = call.step();
+    this.image = call.image();
+    this.options = call.options();
+    this.machine = call.machine();
   }
 
   /// Runs the command, and stores what it wrote. Every exit status is a result, not a failure.
@@ -77,7 +47,7 @@ public record StepCall(
   /// @throws MillraceException CANCELLED, and the failures of the store and the disk
   public StepReport execute(TaskData data, StepWriter writer, Log stdoutLog, TaskContext context) {
     if (machine.scratch().isEmpty()) {
-      throw notHere();
+      throw StepCall.notHere();
     }
     StepWriter.Version stdout = writer.beginStream("stdout");
     StepWriter.Version stderr = writer.beginStream("stderr");
@@ -90,7 +60,7 @@ public record StepCall(
             logged(stderr, context::log));
     try (var snapshot = new Snapshot(data::listBound, file -> open(data, file));
         Environments.Hold held =
-            machine.environments().hold(image.orElseThrow(StepCall::noImage), context);
+            machine.environments().hold(image.orElseThrow(StepRun::noImage), context);
         var folders =
             new StepFolders(
                 step,
@@ -100,7 +70,7 @@ public record StepCall(
                 machine.scratch().orElseThrow(),
                 options.limits().scratchBytes())) {
       context.whenCancelled(_ -> snapshot.cancel());
-      UnpackedImage unpacked = held.image().orElseThrow(StepCall::noImage);
+      UnpackedImage unpacked = held.image().orElseThrow(StepRun::noImage);
       ImageRoot root;
       try {
         root = folders.mountIn(unpacked.root(), workingFolder(unpacked), context::check);
