@@ -178,6 +178,7 @@ class AnswersTest {
         "POST /api/v1/sql?wait=0 select 1",
         "GET /api/v1/sql/" + job,
         "GET /api/v1/instructions",
+        "GET /api/v1/capacity",
         "GET /api/v1/nodes",
         "POST /api/v1/disks {\"path\":\"/d\"}",
         "DELETE /api/v1/disks?path=/d",
