@@ -49,7 +49,7 @@ final class GoldenCallsTest {
               + Pattern.quote("settings=" + BucketSettings.VERSIONED)
               + "|"
               + Pattern.quote("usage=" + ResourceUsage.NONE)
-              + "|volunteers=VolunteerWork\\[pieces=0, unchecked=0]|(?:volunteer|evidence|origin|sandbox|overwrite|step|asOf|run)=Optional.empty)");
+              + "|volunteers=VolunteerWork\\[pieces=0, unchecked=0]|(?:volunteer|evidence|origin|sandbox|overwrite|step|asOf|run|errorInfo)=Optional.empty)");
 
   /// @param text the value as text, so that the test detects two exchanged fields of the same type
   private record Golden(String hex, String text) {
