@@ -30,6 +30,11 @@ import java.util.concurrent.CompletableFuture;
 final class PipeCall implements Call, AutoCloseable {
   private static final List<String> SUFFIXES = List.of(".alive", ".in", ".out", ".err", ".status");
 
+  /// The descriptors in which the stand-in keeps its standard input and output.
+  private static final int INPUT_COPY = 7;
+
+  private static final int OUTPUT_COPY = 8;
+
   private final Path prefix;
   private final Path process;
   private final List<FileChannel> channels = new ArrayList<>();
@@ -74,8 +79,8 @@ final class PipeCall implements Call, AutoCloseable {
       }
     }
     workingDirectory = Files.readSymbolicLink(process.resolve("cwd"));
-    input = descriptor(0);
-    output = descriptor(1);
+    input = descriptor(INPUT_COPY);
+    output = descriptor(OUTPUT_COPY);
     errorOutput = descriptor(2);
     if (words.size() < 2) {
       throw new IOException("the stand-in was killed");

@@ -11,6 +11,9 @@ ended() {
   exit 125
 }
 
+# The other process examines these copies, because a shell replaces its standard streams during a redirected built-in.
+{ command exec 7<&0; command exec 8>&1; } 2> /dev/null
+
 # The engine's PATH is not always passed on.
 PATH=$PATH:/usr/bin:/bin
 mkfifo "$call.alive" "$call.in" "$call.out" "$call.err" || ended

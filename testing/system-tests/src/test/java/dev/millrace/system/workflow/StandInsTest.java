@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `millrace workflow` with shell scripts in place of an engine, as an ordinary account. The issue
 /// numbers refer to the same failures in other tools.
 @Tag("full")
+@Tag("optimized")
 @Tag("needs:busybox")
 @Tag("needs:fuse")
 @Tag("needs:sandbox")
