@@ -51,7 +51,13 @@
     <module>services/signin</module>
     <module>services/records</module>
     <module>services/rights</module>
-    <module>services/service</module>
+    <module>services/sharing</module>
+    <module>services/analyses</module>
+    <module>services/files</module>
+    <module>services/rules</module>
+    <module>services/monitoring</module>
+    <module>services/erase</module>
+    <module>services/facade</module>
     <module>services/backup</module>
     <module>services/imports</module>
     <module>frontends/zeromq</module>
@@ -187,7 +193,13 @@
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-signin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-records</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-rights</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-service</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-sharing</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-analyses</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-files</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-rules</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-monitoring</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-erase</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-facade</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-zeromq</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-volunteers</artifactId><version>${project.version}</version></dependency>

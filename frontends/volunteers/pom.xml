@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.millrace</groupId>
-      <artifactId>millrace-service</artifactId>
+      <artifactId>millrace-rights</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.millrace</groupId>

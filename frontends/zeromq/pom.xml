@@ -22,7 +22,7 @@
     </dependency>
     <dependency>
       <groupId>dev.millrace</groupId>
-      <artifactId>millrace-service</artifactId>
+      <artifactId>millrace-facade</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

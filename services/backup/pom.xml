@@ -18,7 +18,7 @@
     </dependency>
     <dependency>
       <groupId>dev.millrace</groupId>
-      <artifactId>millrace-service</artifactId>
+      <artifactId>millrace-facade</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.millrace</groupId>

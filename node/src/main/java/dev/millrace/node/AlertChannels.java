@@ -8,12 +8,12 @@ import dev.millrace.cluster.alert.AlertChannel;
 import dev.millrace.cluster.alert.Mail;
 import dev.millrace.cluster.alert.Webhook;
 import dev.millrace.cluster.alert.WebhookFormat;
+import dev.millrace.facade.FrontendService;
 import dev.millrace.model.NodeId;
+import dev.millrace.monitoring.alerts.AlertDestinations;
+import dev.millrace.monitoring.alerts.StoredAlertSettings;
 import dev.millrace.net.duty.DutyRun;
 import dev.millrace.records.audit.Audit;
-import dev.millrace.service.Service;
-import dev.millrace.service.alerts.AlertDestinations;
-import dev.millrace.service.alerts.StoredAlertSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +38,7 @@ final class AlertChannels {
   /// Adds the operations that show and change the destinations.
   ///
   /// @param prepare runs before each of them
-  static void addTo(Service service, StoredAlertSettings stored, Runnable prepare) {
+  static void addTo(FrontendService service, StoredAlertSettings stored, Runnable prepare) {
     service
         .handlers()
         .add(

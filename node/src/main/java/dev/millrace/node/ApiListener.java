@@ -10,6 +10,7 @@ import dev.millrace.client.operation.FirstDayOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.console.Console;
 import dev.millrace.console.connect.GatewayEndpoints;
+import dev.millrace.facade.FrontendService;
 import dev.millrace.gateway.ApiConfig;
 import dev.millrace.gateway.ApiServer;
 import dev.millrace.gateway.HostNames;
@@ -28,7 +29,6 @@ import dev.millrace.http.tls.ServerKey;
 import dev.millrace.model.Endpoint;
 import dev.millrace.net.Registration;
 import dev.millrace.sandbox.Sandbox;
-import dev.millrace.service.Service;
 import dev.millrace.volunteers.VolunteerEndpoint;
 import java.net.InetAddress;
 import java.net.URI;
@@ -53,7 +53,7 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
   private final S3Listener s3;
   private final URI address;
   private final ServerCertificates certificates;
-  private final Service access;
+  private final FrontendService access;
   private final Registration signIn;
 
   /// The address for links while the [NetworkSwitch] is on.
@@ -96,7 +96,7 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
       Home home,
       Place place,
       Supplier<BearerToken> token,
-      Service access,
+      FrontendService access,
       Sandbox sandbox,
       VolunteerEndpoint volunteers,
       Supplier<Optional<String>> notReady) {
@@ -170,7 +170,7 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
     LOG.info("event=up address={} home={}", address, home.folder());
   }
 
-  Service service() {
+  FrontendService service() {
     return access;
   }
 

@@ -23,7 +23,7 @@ import dev.millrace.net.task.RemoteWorkers;
 import dev.millrace.net.task.TaskTransport;
 import dev.millrace.program.Programs;
 import dev.millrace.rights.accounts.StoredSandboxPolicy;
-import dev.millrace.service.volunteers.VolunteerRecords;
+import dev.millrace.rights.volunteers.VolunteerRecords;
 import dev.millrace.wire.peer.BalancerCalls;
 import java.time.Duration;
 import java.util.List;

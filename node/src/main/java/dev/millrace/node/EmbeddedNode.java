@@ -24,6 +24,8 @@ import dev.millrace.cluster.alert.AlertChannel;
 import dev.millrace.cluster.alert.AlertDuty;
 import dev.millrace.cluster.resources.ResourceSampler;
 import dev.millrace.content.SealedContentStore;
+import dev.millrace.facade.FrontendService;
+import dev.millrace.files.FileUses;
 import dev.millrace.gateway.HostNames;
 import dev.millrace.home.Home;
 import dev.millrace.home.HomeTime;
@@ -34,6 +36,8 @@ import dev.millrace.home.config.NodeConfig;
 import dev.millrace.home.log.LogSetup;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.StoragePolicy;
+import dev.millrace.monitoring.alerts.StoredAlertSettings;
+import dev.millrace.monitoring.events.EventSender;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Registration;
 import dev.millrace.net.StorageNodes;
@@ -43,10 +47,6 @@ import dev.millrace.records.Records;
 import dev.millrace.recovery.CatalogCopier;
 import dev.millrace.rights.guard.HomeCommand;
 import dev.millrace.sandbox.Sandbox;
-import dev.millrace.service.Service;
-import dev.millrace.service.alerts.StoredAlertSettings;
-import dev.millrace.service.events.EventSender;
-import dev.millrace.service.files.FileUses;
 import dev.millrace.storage.LocalStorageNodes;
 import dev.millrace.storage.StorageNode;
 import dev.millrace.storage.maintenance.SoleWriter;
@@ -98,7 +98,7 @@ public final class EmbeddedNode implements Millrace {
   private volatile boolean running;
 
   @GuardedBy("this")
-  private @Nullable Service service;
+  private @Nullable FrontendService service;
 
   /// When to resume the jobs that an earlier run of the node left unfinished.
   enum Resume {
@@ -272,7 +272,7 @@ public final class EmbeddedNode implements Millrace {
 
   /// Returns the service layer, through which accounts use this node. It is created lazily, because
   /// file commands don't need it.
-  public synchronized Service service() {
+  public synchronized FrontendService service() {
     if (service == null) {
       service =
           closer.add(

@@ -1,12 +1,12 @@
 package dev.millrace.node;
 
+import dev.millrace.analyses.FileAnalyses;
+import dev.millrace.analyses.FindingMessages;
 import dev.millrace.cluster.alert.AlertChannel;
 import dev.millrace.cluster.alert.AlertDuty;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
-import dev.millrace.service.analyses.FileAnalyses;
-import dev.millrace.service.analyses.FindingMessages;
-import dev.millrace.service.rules.RuleRecords;
+import dev.millrace.rules.RuleRecords;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -4,7 +4,7 @@ import dev.millrace.client.operation.NetworkOperations;
 import dev.millrace.client.operation.NetworkOperations.VerifiedGateway;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.records.Handlers;
-import dev.millrace.service.volunteers.VolunteerRecords;
+import dev.millrace.rights.volunteers.VolunteerRecords;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;

@@ -18,7 +18,7 @@ import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.net.duty.DutyRun;
 import dev.millrace.net.storage.DiskThreads;
-import dev.millrace.service.volunteers.DoubtedResults;
+import dev.millrace.rights.volunteers.DoubtedResults;
 import dev.millrace.storage.DiskLosses;
 import dev.millrace.storage.StorageVolumes;
 import dev.millrace.storage.maintenance.Scrubber;

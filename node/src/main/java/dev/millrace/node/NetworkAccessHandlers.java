@@ -2,10 +2,10 @@ package dev.millrace.node;
 
 import dev.millrace.client.operation.NetworkOperations;
 import dev.millrace.client.operation.NetworkOperations.NetworkAccess;
+import dev.millrace.facade.FrontendService;
 import dev.millrace.gateway.HostNames;
 import dev.millrace.home.NetworkSwitch;
 import dev.millrace.http.Hosts;
-import dev.millrace.service.Service;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 record NetworkAccessHandlers(
     NetworkSwitch network, Supplier<Optional<ApiListener>> api, Supplier<Optional<String>> url) {
 
-  void addTo(Service service) {
+  void addTo(FrontendService service) {
     service.handlers().add(NetworkOperations.GET_ACCESS, (_, _) -> state());
     service
         .handlers()

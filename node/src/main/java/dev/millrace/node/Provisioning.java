@@ -12,11 +12,11 @@ import dev.millrace.client.operation.AccountOperations.User;
 import dev.millrace.client.operation.EventOperations;
 import dev.millrace.client.operation.EventOperations.SetEventTarget;
 import dev.millrace.client.operation.Operation;
+import dev.millrace.facade.FrontendService;
 import dev.millrace.home.DefaultBuckets;
 import dev.millrace.home.FolderBuckets;
 import dev.millrace.home.StartVariables;
 import dev.millrace.home.StartVariables.Origin;
-import dev.millrace.service.Service;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -30,7 +30,7 @@ record Provisioning(StartVariables wanted, Terminal terminal) {
   }
 
   /// Creates everything that the variables request. Idempotent.
-  void apply(Service service) {
+  void apply(FrontendService service) {
     Millrace store = service.as(Caller.HOME);
     if (!wanted.ignored().isEmpty()) {
       say(
@@ -59,7 +59,7 @@ record Provisioning(StartVariables wanted, Terminal terminal) {
     }
   }
 
-  private void setRoot(Service service, StartVariables.RootKey key) {
+  private void setRoot(FrontendService service, StartVariables.RootKey key) {
     if (key.origin() == Origin.ACCESS_KEY
         && wanted.inPlaceOfMinio().isEmpty()
         && !service.mayBecomeRoot(key.accessKey(), key.secretKey())) {
@@ -92,7 +92,7 @@ record Provisioning(StartVariables wanted, Terminal terminal) {
     }
   }
 
-  private static List<AccessKey> keys(Service service) {
+  private static List<AccessKey> keys(FrontendService service) {
     return service.as(Caller.HOME).call(AccessKeyOperations.LIST_ALL, Operation.NONE).keys();
   }
 

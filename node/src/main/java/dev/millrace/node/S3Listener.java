@@ -3,13 +3,13 @@ package dev.millrace.node;
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.access.Caller;
+import dev.millrace.facade.FrontendService;
 import dev.millrace.gateway.Availability;
 import dev.millrace.gateway.AvailabilityCheck;
 import dev.millrace.home.config.S3Config;
 import dev.millrace.http.tls.ServerCertificates;
 import dev.millrace.s3.HealthProbe;
 import dev.millrace.s3.S3Server;
-import dev.millrace.service.Service;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;
@@ -26,7 +26,7 @@ final class S3Listener implements AutoCloseable {
 
   private final S3Server server;
   private final ApiListener.Place place;
-  private final Service service;
+  private final FrontendService service;
   private volatile URI url;
   private final int usualPort;
   private final boolean moved;
@@ -37,7 +37,7 @@ final class S3Listener implements AutoCloseable {
   S3Listener(
       ApiListener.Place place,
       ServerCertificates certificates,
-      Service service,
+      FrontendService service,
       int usualPort,
       ObjIntConsumer<String> answered) {
     var check = new AvailabilityCheck(service.as(Caller.HOME), Clock.system());
@@ -66,7 +66,7 @@ final class S3Listener implements AutoCloseable {
       ApiListener.Place place,
       int port,
       ServerCertificates certificates,
-      Service service,
+      FrontendService service,
       S3Server.Monitoring monitoring) {
     var site = place.web().site();
     S3Config s3 = place.web().s3();

@@ -8,15 +8,15 @@ import dev.millrace.client.Millrace;
 import dev.millrace.content.ContentStore;
 import dev.millrace.content.LocalFiles;
 import dev.millrace.content.SharedReads;
+import dev.millrace.facade.FrontendService;
+import dev.millrace.files.retention.Requests;
 import dev.millrace.home.config.NodeConfig;
+import dev.millrace.monitoring.events.EventSender;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.records.feed.OriginCatalog;
 import dev.millrace.rights.accounts.StoredSandboxPolicy;
-import dev.millrace.service.Service;
-import dev.millrace.service.events.EventSender;
-import dev.millrace.service.retention.Requests;
 import dev.millrace.volunteers.VolunteerEndpoint;
 import dev.millrace.wire.seal.MasterKeys;
 import dev.millrace.worker.ProxyWorkers;
@@ -68,15 +68,15 @@ final class ServiceAssembly {
   /// @param engine serves [#files]
   /// @param publicUrl the address at which users reach this node, once it is known
   /// @param shared reads the files of share links
-  Service newService(
+  FrontendService newService(
       Millrace engine,
       Supplier<Optional<String>> publicUrl,
       SharedReads shared,
       BackupMaster backups,
       boolean inCluster) {
     var service =
-        new Service(
-            new Service.Parts(
+        new FrontendService(
+            new FrontendService.Parts(
                 engine,
                 store.catalog(),
                 store.content(),
@@ -99,7 +99,7 @@ final class ServiceAssembly {
   }
 
   /// Creates the endpoint for volunteers. The caller must close it before the service.
-  VolunteerEndpoint newVolunteerEndpoint(Service service, ProxyWorkers host) {
+  VolunteerEndpoint newVolunteerEndpoint(FrontendService service, ProxyWorkers host) {
     return new VolunteerEndpoint(service.volunteers(), host, ids, duties);
   }
 }

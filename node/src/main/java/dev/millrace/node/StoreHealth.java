@@ -9,15 +9,15 @@ import dev.millrace.cluster.member.ClockProblems;
 import dev.millrace.home.StartVariables;
 import dev.millrace.model.cluster.LedgerReport;
 import dev.millrace.model.cluster.Problem;
+import dev.millrace.monitoring.FeatureAlerts;
+import dev.millrace.monitoring.backup.BackupHealth;
+import dev.millrace.monitoring.events.EventHealth;
+import dev.millrace.monitoring.watchers.WatcherHealth;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import dev.millrace.rights.accounts.DefaultKeyHealth;
-import dev.millrace.service.ServiceAlerts;
-import dev.millrace.service.backup.BackupHealth;
-import dev.millrace.service.events.EventHealth;
-import dev.millrace.service.rules.RuleRecords;
-import dev.millrace.service.volunteers.DoubtedResults;
-import dev.millrace.service.watchers.WatcherHealth;
+import dev.millrace.rights.volunteers.DoubtedResults;
+import dev.millrace.rules.RuleRecords;
 import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.seal.MasterKeys;
 import java.util.List;
@@ -96,7 +96,7 @@ record StoreHealth(
   /// @param machines computes the active disk and node alerts, given the alerts that were already
   ///   sent. It must call [#problems] or [#addTo], which find the doubted results
   UnaryOperator<Map<String, String>> alerts(UnaryOperator<Map<String, String>> machines) {
-    return ServiceAlerts.and(
+    return FeatureAlerts.and(
         catalog,
         told -> {
           Map<String, String> alerts = new TreeMap<>(machines.apply(told));

@@ -19,6 +19,8 @@ import dev.millrace.client.operation.AuditOperations;
 import dev.millrace.cluster.OpenVolumes;
 import dev.millrace.content.LocalFiles;
 import dev.millrace.content.SealedContentStore;
+import dev.millrace.facade.FrontendService;
+import dev.millrace.files.retention.Requests;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
 import dev.millrace.model.ObjectInfo;
@@ -29,8 +31,6 @@ import dev.millrace.model.cluster.ClientRight;
 import dev.millrace.model.cluster.ClientUsage;
 import dev.millrace.net.LostChunks;
 import dev.millrace.net.duty.Duties;
-import dev.millrace.service.Service;
-import dev.millrace.service.retention.Requests;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.MemoryNodes;
 import dev.millrace.testkit.SettableClock;
@@ -62,7 +62,7 @@ final class ClientFilesTest {
   private final byte[] content = new byte[5 * PIECE + 7];
   private final SealedContentStore sealed;
   private final Files files;
-  private final Service service;
+  private final FrontendService service;
   private final ClientEndpoint endpoint;
   private final ScriptedClient client;
   private final ObjectInfo old;
@@ -87,8 +87,8 @@ final class ClientFilesTest {
             SealedContentStore.newPool());
     files = new LocalFiles(catalog, sealed, leases, ids, _ -> {});
     service =
-        new Service(
-            new Service.Parts(
+        new FrontendService(
+            new FrontendService.Parts(
                 new FilesOnly(files),
                 catalog,
                 sealed,

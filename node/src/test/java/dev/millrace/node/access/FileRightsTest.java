@@ -23,6 +23,7 @@ import dev.millrace.client.operation.AuditOperations.ReadAudit;
 import dev.millrace.client.operation.HealthOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.RetentionOperations;
+import dev.millrace.facade.FrontendService;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.DeleteMarker;
@@ -36,7 +37,6 @@ import dev.millrace.model.Program;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.node.fixture.Lab;
-import dev.millrace.service.Service;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -233,7 +233,7 @@ final class FileRightsTest {
   @Test
   void aDoorInThisProcessGetsNothingMoreThanTheApi() {
     lab.user("inside");
-    Service service = lab.node().service();
+    FrontendService service = lab.node().service();
     Millrace user = service.as(service.authenticate(lab.token("inside"), ""));
     assertFails(ACCESS_DENIED, user::admin);
     assertThat(assertFails(UNSUPPORTED, user::plans)).contains("administrators");

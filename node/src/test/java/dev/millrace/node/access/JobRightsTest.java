@@ -22,6 +22,7 @@ import dev.millrace.client.access.Right;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AccountOperations.ChangeUser;
+import dev.millrace.facade.FrontendService;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobOptions;
@@ -35,7 +36,6 @@ import dev.millrace.model.Program;
 import dev.millrace.model.Step;
 import dev.millrace.model.TaskLimits;
 import dev.millrace.node.fixture.Lab;
-import dev.millrace.service.Service;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -283,7 +283,7 @@ final class JobRightsTest {
     Millrace user = lab.user("sharer");
     lab.user("nosy");
     String key = run(user, job(COUNT, put(user, "sharer/file", "a\n").ref())).id().toString();
-    Service service = lab.node().service();
+    FrontendService service = lab.node().service();
     for (String name : List.of("sharer", "nosy")) {
       Caller caller = service.authenticate(lab.token(name), "");
       assertThat(service.guard().may(caller, Right.SHARE, BucketName.RESULTS, key))

@@ -3,6 +3,11 @@ package dev.millrace.node.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.analyses.AnalysisRecords;
+import dev.millrace.analyses.FileAnalyses;
+import dev.millrace.analyses.OpenFindings;
+import dev.millrace.analyses.RecordingResults;
+import dev.millrace.analyses.Reviewer;
 import dev.millrace.analysis.run.Analyses;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
@@ -23,6 +28,7 @@ import dev.millrace.cluster.alert.AlertChannel;
 import dev.millrace.cluster.alert.Mail;
 import dev.millrace.cluster.alert.Webhook;
 import dev.millrace.cluster.alert.WebhookFormat;
+import dev.millrace.facade.FrontendService;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.KeyScope;
@@ -41,12 +47,6 @@ import dev.millrace.node.erase.Erasing;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.node.rules.AbstractRulesTest;
 import dev.millrace.records.Records;
-import dev.millrace.service.Service;
-import dev.millrace.service.analyses.AnalysisRecords;
-import dev.millrace.service.analyses.FileAnalyses;
-import dev.millrace.service.analyses.OpenFindings;
-import dev.millrace.service.analyses.RecordingResults;
-import dev.millrace.service.analyses.Reviewer;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -460,7 +460,7 @@ final class ConsoleAttentionTest {
   private static long cost(String name) {
     var count = new AtomicLong();
     var catalog = new CountingCatalog(console.node().catalog(), count);
-    Service service = console.node().service();
+    FrontendService service = console.node().service();
     var byFile = new FileAnalyses(catalog);
     var views = new AnalysisRecords(new Records(catalog), byFile, service.guard(), console.node());
     var byRecording =

@@ -21,7 +21,7 @@ import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListRequest;
 import dev.millrace.node.console.ConsoleUser.Answer;
-import dev.millrace.service.links.FileLinks;
+import dev.millrace.sharing.FileLinks;
 import dev.millrace.testkit.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import dev.millrace.base.Clock;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.VolunteerOperations;
 import dev.millrace.model.VolunteerLimits;
-import dev.millrace.service.volunteers.VolunteerRecords;
+import dev.millrace.rights.volunteers.VolunteerRecords;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

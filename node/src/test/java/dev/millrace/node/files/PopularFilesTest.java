@@ -30,6 +30,8 @@ import dev.millrace.content.ChunkCluster;
 import dev.millrace.content.LinkNodes;
 import dev.millrace.content.PopularReads;
 import dev.millrace.content.SharedReads;
+import dev.millrace.facade.FrontendService;
+import dev.millrace.files.retention.Requests;
 import dev.millrace.gateway.ApiServer;
 import dev.millrace.http.client.TlsChoice;
 import dev.millrace.model.BucketName;
@@ -50,8 +52,6 @@ import dev.millrace.node.Closer;
 import dev.millrace.node.HomeAccess;
 import dev.millrace.node.fixture.Content;
 import dev.millrace.node.fixture.TestServers;
-import dev.millrace.service.Service;
-import dev.millrace.service.retention.Requests;
 import dev.millrace.storage.cache.CachingChunks;
 import dev.millrace.storage.cache.PartCache;
 import dev.millrace.testkit.LoopbackCluster;
@@ -164,7 +164,7 @@ final class PopularFilesTest {
     }
     closer.add(popular.serve(cluster.master.procedures()));
     var parts =
-        new Service.Parts(
+        new FrontendService.Parts(
             new Engine(
                 cluster.files,
                 closer.add(
@@ -176,7 +176,8 @@ final class PopularFilesTest {
             linkClock,
             () -> Optional.of("http://127.0.0.1:" + port),
             new Requests(cluster.catalog, linkClock, Duration.ofDays(7)));
-    Service service = closer.add(new Service(parts, new WatchedReads(), new Duties(clock)));
+    FrontendService service =
+        closer.add(new FrontendService(parts, new WatchedReads(), new Duties(clock)));
     BearerToken token = BearerToken.random();
     var config = TestServers.config(token);
     port =

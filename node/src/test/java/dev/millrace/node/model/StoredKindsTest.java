@@ -2,9 +2,9 @@ package dev.millrace.node.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.facade.StoredKinds;
 import dev.millrace.node.model.KindFates.Fate;
 import dev.millrace.records.Kind;
-import dev.millrace.service.StoredKinds;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 

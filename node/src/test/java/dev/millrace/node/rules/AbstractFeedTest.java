@@ -8,11 +8,11 @@ import dev.millrace.client.operation.MoveOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.catalog.FeedEntry;
 import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.monitoring.FeatureAlerts;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.node.s3.AbstractS3LabTest;
 import dev.millrace.node.s3.SignedS3;
 import dev.millrace.records.Records;
-import dev.millrace.service.ServiceAlerts;
 import dev.millrace.testkit.FakeWebhook;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -91,6 +91,6 @@ abstract class AbstractFeedTest extends AbstractS3LabTest {
   }
 
   final UnaryOperator<Map<String, String>> alerts() {
-    return ServiceAlerts.and(lab.node().catalog(), _ -> Map.of());
+    return FeatureAlerts.and(lab.node().catalog(), _ -> Map.of());
   }
 }

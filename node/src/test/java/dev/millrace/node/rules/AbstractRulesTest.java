@@ -23,11 +23,11 @@ import dev.millrace.model.Program;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.FeedEntry;
 import dev.millrace.model.catalog.StoredRecord;
+import dev.millrace.monitoring.FeatureAlerts;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Versions;
-import dev.millrace.service.ServiceAlerts;
-import dev.millrace.service.rules.RuleRecords;
+import dev.millrace.rules.RuleRecords;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -193,7 +193,7 @@ public abstract class AbstractRulesTest {
   }
 
   static Collection<String> alerts() {
-    return ServiceAlerts.and(lab.node().catalog(), told -> told).apply(Map.of()).entrySet().stream()
+    return FeatureAlerts.and(lab.node().catalog(), told -> told).apply(Map.of()).entrySet().stream()
         .filter(it -> it.getKey().startsWith("rule/"))
         .map(Map.Entry::getValue)
         .toList();

@@ -3,6 +3,7 @@ package dev.millrace.node.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.millrace.analyses.FileAnalyses;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Id128;
 import dev.millrace.client.Millrace;
@@ -35,7 +36,6 @@ import dev.millrace.net.Catalog;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.records.Records;
 import dev.millrace.records.Versions;
-import dev.millrace.service.analyses.FileAnalyses;
 import dev.millrace.testkit.TestCommands;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

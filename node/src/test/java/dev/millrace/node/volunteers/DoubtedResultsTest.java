@@ -17,7 +17,7 @@ import dev.millrace.model.VolunteerUse;
 import dev.millrace.model.task.Verdict;
 import dev.millrace.node.HomeAccess;
 import dev.millrace.program.Instructions;
-import dev.millrace.service.volunteers.VolunteerRecords;
+import dev.millrace.rights.volunteers.VolunteerRecords;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

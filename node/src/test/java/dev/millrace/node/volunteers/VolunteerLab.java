@@ -33,7 +33,7 @@ import dev.millrace.node.EmbeddedNode;
 import dev.millrace.node.NodeInternals;
 import dev.millrace.node.fixture.TestServers;
 import dev.millrace.program.Instructions;
-import dev.millrace.service.volunteers.VolunteerRecords;
+import dev.millrace.rights.volunteers.VolunteerRecords;
 import dev.millrace.volunteers.VolunteerEndpoint;
 import dev.millrace.volunteers.pc.Volunteer;
 import java.io.ByteArrayInputStream;

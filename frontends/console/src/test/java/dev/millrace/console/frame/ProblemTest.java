@@ -28,7 +28,13 @@ final class ProblemTest {
             "store/content",
             "jobs/balancer",
             "services/rights",
-            "services/service")) {
+            "services/sharing",
+            "services/analyses",
+            "services/files",
+            "services/rules",
+            "services/monitoring",
+            "services/erase",
+            "services/facade")) {
       try (Stream<Path> files = Files.walk(Checkout.resolve(module + "/src/main/java"))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           MESSAGE

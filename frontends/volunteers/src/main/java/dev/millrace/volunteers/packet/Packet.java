@@ -3,7 +3,7 @@ package dev.millrace.volunteers.packet;
 import dev.millrace.model.JobId;
 import dev.millrace.model.Priority;
 import dev.millrace.model.VolunteerLimits;
-import dev.millrace.service.volunteers.VolunteerRecords;
+import dev.millrace.rights.volunteers.VolunteerRecords;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import dev.millrace.backup.format.Repository;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.BackupOperations.BackupReport;
-import dev.millrace.service.backup.ReadBack;
+import dev.millrace.monitoring.backup.ReadBack;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;

@@ -14,6 +14,7 @@ import dev.millrace.client.operation.QuotaOperations.SetAccountQuota;
 import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.client.operation.TrashOperations;
 import dev.millrace.client.operation.UseOperations;
+import dev.millrace.facade.FrontendService;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.KeyScope;
@@ -21,7 +22,6 @@ import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.node.EmbeddedNode;
-import dev.millrace.service.Service;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.UpNode;
 import dev.millrace.testkit.FakeWebhook;
@@ -55,7 +55,7 @@ final class OldAccessTest {
   @MethodSource(HOMES)
   void aSessionFinishesItsResumableUpload(OldHome old) throws IOException {
     try (EmbeddedNode node = EmbeddedNode.open(old.unpack(work), old.soonAfterWriting())) {
-      Service service = node.service();
+      FrontendService service = node.service();
       Millrace writer = service.as(service.authenticate(old.fact("session"), "127.0.0.1"));
       assertThat(writer.call(AccountOperations.ME, new Operation.None()).name())
           .isEqualTo("writer");

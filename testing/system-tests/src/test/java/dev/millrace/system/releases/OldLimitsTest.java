@@ -16,13 +16,13 @@ import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.QuotaOperations;
 import dev.millrace.client.operation.SignInOperations;
 import dev.millrace.client.s3.S3Access;
+import dev.millrace.facade.FrontendService;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.node.EmbeddedNode;
-import dev.millrace.service.Service;
 import dev.millrace.signin.Totp;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -53,7 +53,7 @@ final class OldLimitsTest {
   void everyLimitHolds(OldHome old) throws IOException {
     Clock clock = old.soonAfterWriting();
     try (EmbeddedNode node = EmbeddedNode.open(old.unpack(work), clock)) {
-      Service service = node.service();
+      FrontendService service = node.service();
       Millrace anna = service.as(service.authenticate(old.fact("annasToken"), ADDRESS));
       useQuotas(node, anna);
       assertOnlyReadsArrivals(anna);
@@ -75,7 +75,7 @@ final class OldLimitsTest {
   void twentyYearsLaterOnlyWhatHadAnEndIsGone(OldHome old) throws IOException {
     try (EmbeddedNode node =
         EmbeddedNode.open(old.unpack(work), old.afterWriting(Duration.ofDays(20 * 365)))) {
-      Service service = node.service();
+      FrontendService service = node.service();
       assertRefused(
           ErrorCode.UNAUTHENTICATED, () -> service.authenticate(old.fact("session"), ADDRESS));
       for (String key : List.of("expiring", old.fact("temporaryAccessKeyId"))) {

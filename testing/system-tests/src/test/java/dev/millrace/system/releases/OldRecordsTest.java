@@ -16,6 +16,7 @@ import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.PolicyOperations;
 import dev.millrace.client.operation.SandboxOperations;
 import dev.millrace.client.operation.SignInOperations;
+import dev.millrace.facade.FrontendService;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobSandbox;
@@ -25,7 +26,6 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ParameterRows;
 import dev.millrace.node.EmbeddedNode;
-import dev.millrace.service.Service;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -48,7 +48,7 @@ final class OldRecordsTest {
   @MethodSource("dev.millrace.system.releases.OldHome#withMoves")
   void everyRecordKeepsItsMeaning(OldHome old) throws IOException {
     try (EmbeddedNode node = EmbeddedNode.open(old.unpack(work), old.soonAfterWriting())) {
-      Service service = node.service();
+      FrontendService service = node.service();
       Millrace reader = service.as(service.authenticate(old.fact("readersToken"), "127.0.0.1"));
       useFormerName(node);
       usePolicies(node, reader);

@@ -3,6 +3,8 @@ package dev.millrace.system.releases;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.analyses.FileAnalyses;
+import dev.millrace.analyses.FindingMessages;
 import dev.millrace.analysis.run.StoredSource;
 import dev.millrace.client.Files;
 import dev.millrace.client.operation.AttentionOperations;
@@ -13,8 +15,6 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.node.EmbeddedNode;
-import dev.millrace.service.analyses.FileAnalyses;
-import dev.millrace.service.analyses.FindingMessages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

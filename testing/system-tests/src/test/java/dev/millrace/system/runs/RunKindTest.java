@@ -46,7 +46,7 @@ final class RunKindTest {
           + " outputExtension";
 
   private static final Map<String, RunKind> SUBMITTING_PACKAGES =
-      Map.of("cli/jobs", RunKind.COMMAND, "service/rules", RunKind.RULE);
+      Map.of("cli/jobs", RunKind.COMMAND, "rules", RunKind.RULE);
 
   /// These pass on or repeat the requests of others, offer the options of `run` in a form, or
   /// submit only queries and built-in programs.

@@ -1,0 +1,108 @@
+package dev.millrace.analyses;
+
+import dev.millrace.base.IdSource;
+import dev.millrace.client.operation.AnalysisOperations.Input;
+import dev.millrace.model.ContentTag;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.FormerName;
+import dev.millrace.model.catalog.SourceRecords;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Versions;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/// Finds the input files of an analysis job under their current names. The job record lists all
+/// inputs, and is kept as long as the report or a copy of it exists. Thread-safe.
+public record AnalysedFiles(Catalog catalog) {
+  private static final DateTimeFormatter STAMP =
+      DateTimeFormatter.ofPattern("'.'uuuu-MM-dd'T'HHmmss.SSS'Z-'", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
+
+  /// @param content the content tag, or empty if the version was deleted before format 9
+  record AnalysedFile(ObjectRef version, Optional<ContentTag> content) {}
+
+  /// Returns the suffix that a rule adds to the name of a per-version result: the timestamp in the
+  /// version id, plus four digits that order ids from the same millisecond.
+  public static String stamp(VersionId version) {
+    return STAMP.format(Instant.ofEpochMilli(IdSource.millis(version.value())))
+        + version.toString().substring(12, 16);
+  }
+
+  /// Returns a job's input files, with the main file first. The list is empty if the job record no
+  /// longer exists.
+  ///
+  /// @param recorded the names of the first inputs according to the analysis record, which also
+  ///   tracks renames done by copying
+  List<AnalysedFile> of(JobId id, List<Input> recorded) {
+    var versions = new Versions(catalog);
+    Optional<Job> job =
+        versions.job(id).map(it -> it.reusedFrom().flatMap(versions::job).orElse(it));
+    if (job.isEmpty()) {
+      return List.of();
+    }
+    Map<VersionId, ContentTag> contents = new HashMap<>();
+    CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_JOB, job.get().id() + "/")
+        .flatMap(record -> SourceRecords.decode(record.value()).stream())
+        .forEach(source -> contents.put(source.version(), source.content()));
+    List<ObjectRef> inputs = job.get().spec().inputs();
+    List<AnalysedFile> files = new ArrayList<>();
+    for (ObjectRef input : inputs) {
+      ObjectRef present;
+      if (files.size() < recorded.size()) {
+        Input named = recorded.get(files.size());
+        present = new ObjectRef(named.bucket(), named.key(), input.version());
+      } else {
+        present = FormerName.present(catalog::query, input);
+        if (present.equals(input) && !files.isEmpty()) {
+          present = following(input, inputs.getFirst(), files.getFirst().version());
+        }
+      }
+      files.add(new AnalysedFile(present, input.version().map(contents::get)));
+    }
+    return files;
+  }
+
+  /// Guesses the new name of a file whose move wasn't recorded, assuming that it moved with the
+  /// main file's folder.
+  private static ObjectRef following(ObjectRef file, ObjectRef mainBefore, ObjectRef mainAfter) {
+    KeyScope name =
+        KeyScope.of(file.bucket(), file.key()).moved(folderOf(mainBefore), folderOf(mainAfter));
+    return new ObjectRef(name.bucket(), new ObjectKey(name.path()), file.version());
+  }
+
+  private static KeyScope folderOf(ObjectRef file) {
+    return new KeyScope(file.bucket(), KeyPaths.parent(file.key().value()));
+  }
+
+  /// Returns whether any of these files now has different content from what was analysed. A
+  /// per-version result is never outdated, and neither is the result of a deleted recording.
+  boolean anyReplaced(List<AnalysedFile> files, KeyScope result) {
+    var versions = new Versions(catalog);
+    return files.stream()
+            .limit(1)
+            .flatMap(main -> main.version().version().stream())
+            .noneMatch(id -> result.path().contains(stamp(id)))
+        && files.stream()
+            .anyMatch(file ->
+                versions
+                    .find(ObjectRef.current(file.version().bucket(), file.version().key()))
+                    .filter(now ->
+                        !file.version().version().equals(Optional.of(now.id()))
+                            && !file.content().equals(Optional.of(ContentTag.of(now))))
+                    .isPresent());
+  }
+}

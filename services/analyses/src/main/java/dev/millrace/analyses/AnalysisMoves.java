@@ -1,0 +1,207 @@
+package dev.millrace.analyses;
+
+import dev.millrace.analyses.FileAnalyses.FileAnalysis;
+import dev.millrace.analysis.report.Report;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.Jobs;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.MoveOperations;
+import dev.millrace.client.operation.MoveOperations.Effect;
+import dev.millrace.client.operation.MoveOperations.Outcome;
+import dev.millrace.client.operation.MoveOperations.Renamed;
+import dev.millrace.model.AnalysisResults;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Handlers;
+import dev.millrace.records.Records;
+import dev.millrace.records.Versions;
+import dev.millrace.records.move.Move;
+import dev.millrace.records.move.MoveParticipant;
+import dev.millrace.records.move.MovedKey;
+import dev.millrace.rights.guard.Guard;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Keeps analyses attached to their files when the files are moved. Thread-safe.
+public final class AnalysisMoves implements MoveParticipant {
+  private final FileAnalyses analyses;
+  private final Guard rights;
+  private final Versions versions;
+  private final Catalog catalog;
+  private final Supplier<Jobs> jobs;
+
+  /// @param jobs the job interface, without permission checks
+  public AnalysisMoves(Catalog catalog, Guard rights, Supplier<Jobs> jobs) {
+    this.versions = new Versions(catalog);
+    this.catalog = catalog;
+    this.jobs = jobs;
+    this.analyses = new FileAnalyses(catalog);
+    this.rights = rights;
+  }
+
+  public void addTo(Handlers handlers) {
+    handlers.addAction(MoveOperations.NOTE_RENAME, this::note);
+  }
+
+  private void note(Caller caller, Renamed rename) {
+    rights.require(caller, Right.READ, rename.from().bucket(), rename.from().path());
+    rights.require(caller, Right.DELETE, rename.from().bucket(), rename.from().path());
+    rights.require(caller, Right.WRITE, rename.to().bucket(), rename.to().path());
+    if (rename.from().folder() != rename.to().folder()) {
+      throw MillraceException.invalid(
+          Text.printable(rename.to().toString())
+              + ": only one of the two names is a folder: end both with '/', or neither");
+    }
+    analyses.follow(
+        rename.from(),
+        rename.to(),
+        result -> rights.may(caller, Right.WRITE, result.bucket(), result.path()));
+  }
+
+  @Override
+  public List<Effect> plan(Move move) {
+    Stream<String> cancelled =
+        running(move)
+            .map(job ->
+                "The analysis for %s hasn't finished and will be cancelled. Unless a rule started it, start it again."
+                    .formatted(Text.printable(resultOf(job).toString())));
+    return Stream.concat(cancelled, concerned(move).flatMap(it -> obstacle(move, it).stream()))
+        .map(text -> new Effect("analysis", Outcome.STAYS, text))
+        .toList();
+  }
+
+  private Stream<FileAnalysis> concerned(Move move) {
+    return move.sources().stream().flatMap(it -> analyses.within(it).stream()).distinct();
+  }
+
+  /// Returns a warning if an analysis result may stay behind when its file is moved.
+  private Optional<String> obstacle(Move move, FileAnalysis analysis) {
+    KeyScope result = analysis.result();
+    if (move.target(analysis.mainFile()).filter(to -> !isSkipped(move, to)).isEmpty()
+        || !hasFiles(result)) {
+      return Optional.empty();
+    }
+    String stays =
+        "will remain at %s, where people can still read its rows."
+            .formatted(Text.printable(result.toString()));
+    Optional<KeyScope> target = move.target(result);
+    if (target.isEmpty()) {
+      return result.equals(resultBeside(analysis.mainFile()))
+          ? Optional.of("An analysis can’t be moved with its file, and " + stays)
+          : Optional.empty();
+    }
+    return target
+        .filter(to -> producer(to).isPresent())
+        .map(to ->
+            "%s has another analysis. Unless you replace that, the analysis of the moved file %s"
+                .formatted(Text.printable(to.toString()), stays));
+  }
+
+  private boolean isSkipped(Move move, KeyScope target) {
+    return move.skips() && hasFiles(target);
+  }
+
+  private boolean hasFiles(KeyScope scope) {
+    return versions.current(scope).findAny().isPresent();
+  }
+
+  /// Returns the job that produced the report in a folder.
+  private Optional<JobId> producer(KeyScope folder) {
+    return producer(ObjectRef.current(folder.bucket(), new ObjectKey(folder.path() + Report.FILE)));
+  }
+
+  private Optional<JobId> producer(ObjectRef file) {
+    return versions.find(file).flatMap(it -> it.stored().producer());
+  }
+
+  /// Deletes the files of a replaced analysis that no moved file will overwrite. Otherwise they
+  /// would look like part of the moved analysis.
+  private void deleteSurplus(Caller caller, KeyScope from, KeyScope to) {
+    Optional<JobId> replaced = producer(to);
+    if (replaced.isEmpty() || producer(from).filter(it -> !it.equals(replaced.get())).isEmpty()) {
+      return;
+    }
+    versions
+        .current(to)
+        .filter(it -> producer(it.in(to.bucket())).equals(replaced))
+        .filter(it -> !hasFiles(KeyScope.of(to.bucket(), it.key()).moved(to, from)))
+        .forEach(it -> {
+          var _ =
+              Versions.unlessMissing(() ->
+                  rights.files(caller).delete(to.bucket(), it.key(), Optional.of(it.version())));
+        });
+  }
+
+  /// Predicts no effects, because a rule moves a result only after its job has finished.
+  @Override
+  public List<Effect> foresee(Move consequence) {
+    return List.of();
+  }
+
+  /// Returns the running analyses that would store their results under the old name.
+  private Stream<Job> running(Move move) {
+    List<KeyScope> sources =
+        move.sources().stream()
+            .map(source -> source.folder() ? source : resultBeside(source))
+            .toList();
+    return CatalogQuery.FindJobs.unfinished(catalog::query)
+        .filter(job -> job.spec().program().isAnalysis())
+        .filter(job -> sources.stream().anyMatch(source -> source.covers(resultOf(job))));
+  }
+
+  private static KeyScope resultOf(Job job) {
+    return new KeyScope(job.spec().outputBucket(), job.spec().outputKey() + "/");
+  }
+
+  @Override
+  public void begin(Move move) {
+    running(move)
+        .forEach(job -> {
+          var _ = Versions.unlessMissing(() -> jobs.get().cancel(job.id()));
+        });
+    if (!move.skips()) {
+      concerned(move)
+          .map(FileAnalysis::result)
+          .forEach(
+              from -> move.target(from).ifPresent(to -> deleteSurplus(move.unchecked(), from, to)));
+    }
+  }
+
+  /// Returns the result folders that must move with their files. The console stores an analysis
+  /// result next to its file and names it after the file.
+  @Override
+  public List<Renamed> companions(Move move) {
+    return move.renames().stream()
+        .filter(
+            it -> !it.from().folder() && hasResultBeside(it.from()) && !isSkipped(move, it.to()))
+        .map(it -> new Renamed(resultBeside(it.from()), resultBeside(it.to())))
+        .toList();
+  }
+
+  private boolean hasResultBeside(KeyScope file) {
+    return analyses.within(file).stream()
+        .anyMatch(it -> it.mainFile().equals(file) && it.result().equals(resultBeside(file)));
+  }
+
+  private static KeyScope resultBeside(KeyScope file) {
+    return new KeyScope(file.bucket(), AnalysisResults.beside(file.path()));
+  }
+
+  @Override
+  public List<RecordChange> follow(Move move, List<MovedKey> keys) {
+    var records = new Records(catalog);
+    return move.sources().stream().anyMatch(source -> FileAnalyses.mayExist(records, source))
+        ? analyses.moving(move, keys)
+        : List.of();
+  }
+}

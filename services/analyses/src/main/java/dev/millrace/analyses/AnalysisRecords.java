@@ -1,0 +1,363 @@
+package dev.millrace.analyses;
+
+import static dev.millrace.analyses.StoredAnalysis.KIND;
+import static dev.millrace.records.Versions.unlessMissing;
+
+import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.run.Analyses;
+import dev.millrace.analysis.run.StoredSource;
+import dev.millrace.analysis.template.BuiltIn;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.Files;
+import dev.millrace.client.Jobs;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.AnalysisOperations;
+import dev.millrace.client.operation.AnalysisOperations.Analysis;
+import dev.millrace.client.operation.AnalysisOperations.AnalysisPage;
+import dev.millrace.client.operation.AnalysisOperations.State;
+import dev.millrace.client.operation.RuleOperations.FindingDetail;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ContentTag;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobState;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Overwrite;
+import dev.millrace.model.Priority;
+import dev.millrace.model.VolunteerUse;
+import dev.millrace.records.FileIndex;
+import dev.millrace.records.Handlers;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.rights.guard.Guard;
+import dev.millrace.wire.FeatureFormat;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Starts, lists and deletes analyses. An analysis belongs to its result folder, and is visible to
+/// everyone who may read that folder. Its state isn't stored, but derived from its job and its
+/// report. Thread-safe.
+public final class AnalysisRecords {
+  private static final int PAGE = 200;
+
+  /// The report of a failed analysis is always smaller than this, so larger reports needn't be
+  /// read.
+  private static final int FAILURE_BYTES = 1 << 20;
+
+  private final Records records;
+  private final FileAnalyses byFile;
+  private final Guard guard;
+  private final Millrace engine;
+
+  /// @param engine the engine, without permission checks
+  public AnalysisRecords(Records records, FileAnalyses byFile, Guard guard, Millrace engine) {
+    this.byFile = byFile;
+    this.records = records;
+    this.guard = guard;
+    this.engine = engine;
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(KIND, StoredAnalysis.BY_FILE);
+  }
+
+  public void addTo(Handlers handlers) {
+    handlers.add(
+        AnalysisOperations.START_ANALYSIS,
+        (caller, request) ->
+            start(caller, request, guard.jobs(caller), Review.PENDING, Priority.NORMAL));
+    handlers.add(
+        AnalysisOperations.FIND_RECORDINGS,
+        (caller, request) -> StoredRecordings.find(guard.files(caller), request));
+    handlers.add(AnalysisOperations.LIST_ANALYSES, this::list);
+    handlers.addAction(AnalysisOperations.DELETE_ANALYSIS, this::delete);
+  }
+
+  /// Starts an analysis for a rule.
+  ///
+  /// @param jobs the job interface with the caller's permissions
+  /// @param findings how much detail the rule sends to alert recipients
+  /// @param recomputed whether only the built-in analysis has changed since the current result was
+  ///   computed. The job then has a low priority, and only new or worse findings are reported
+  public Analysis start(
+      Caller caller,
+      AnalysisOperations.Start request,
+      Jobs jobs,
+      String rule,
+      Optional<FindingDetail> findings,
+      boolean recomputed) {
+    return start(
+        caller,
+        request,
+        jobs,
+        Review.PENDING
+            .with(
+                findings.map(detail ->
+                    new Review.Message(
+                        rule,
+                        "",
+                        detail == FindingDetail.DETAILS ? Optional.of("") : Optional.empty(),
+                        List.of())))
+            .after(recomputed ? alreadyKnown(request) : Optional.empty()),
+        recomputed ? Priority.LOW : Priority.NORMAL);
+  }
+
+  /// Returns the findings that the current result has already reported. If its review is pending or
+  /// closed, or its message is still unsent, returns the findings that the review inherited
+  /// instead.
+  private Optional<Review.Earlier> alreadyKnown(AnalysisOperations.Start request) {
+    Review review =
+        records
+            .get(KIND, request.bucket() + "/" + request.path())
+            .flatMap(row -> row.value().review())
+            .orElse(Review.CLOSED);
+    if (review.standing() == Review.Standing.PENDING
+        || review.standing() == Review.Standing.CLOSED
+        || review.due()) {
+      return review.earlier();
+    }
+    return Failures.emptyOn(
+            Failures.USER_ERRORS,
+            () ->
+                Verdict.of(
+                    Analyses.report(engine.files(), request.bucket(), request.path().value())))
+        .map(verdict ->
+            new Review.Earlier(
+                review.standing(),
+                verdict.findings().stream().limit(Review.Earlier.MAX_FINDINGS).toList(),
+                review.seen()));
+  }
+
+  private Analysis start(
+      Caller caller,
+      AnalysisOperations.Start request,
+      Jobs jobs,
+      Review review,
+      Priority priority) {
+    if (request.inputs().isEmpty() || request.path().value().endsWith("/")) {
+      throw MillraceException.invalid(
+          "analysis: no inputs, or a path with a final '/': specify the files and the folder");
+    }
+    Template template = BuiltIn.orJson(request.template());
+    TemplateRecords.requireFormat(records, template);
+
+    // Release 0.3 would not delete the index entries of a review.
+    boolean reviewed = records.inForce(FeatureFormat.MOVES);
+    JobProgress progress =
+        jobs.submit(
+            Analyses.job(
+                request.inputs(),
+                template,
+                Optional.of(request.bucket()),
+                Optional.of(request.path()),
+                JobOptions.USUAL
+                    .with(priority)
+                    .withOverwrite(overwrite(request))
+                    .with(request.volunteers().orElse(VolunteerUse.NONE))));
+    var started =
+        new StoredAnalysis(
+            request.bucket(),
+            request.path(),
+            request.inputs().stream().limit(StoredAnalysis.MAX_INPUTS).toList(),
+            template.name(),
+            progress.job().id(),
+            progress.job().createdMillis(),
+            List.of(),
+            reviewed ? Optional.of(review) : Optional.empty());
+    Optional<StoredAnalysis> earlier = byFile.put(started);
+    if (reviewed
+        && guard.may(caller, Right.WRITE, started.input(0).bucket(), started.input(0).path())) {
+      closeUnjudged(started);
+    }
+    if (earlier.isPresent() && may(caller, Right.DELETE, started)) {
+      earlier.filter(it -> !it.job().equals(started.job())).ifPresent(this::cancel);
+      // The new result may not overwrite every file of the earlier one.
+      Set<JobId> current = new HashSet<>(List.of(started.job()));
+      progress.job().reusedFrom().ifPresent(current::add);
+      deleteResult(caller, started, current);
+    }
+    return view(started).orElseGet(() -> view(started, State.WAITING, Optional.empty()));
+  }
+
+  /// Returns the job's overwrite mode. Files saved while the analysis runs are kept, except for the
+  /// output of the analysis that it replaces, which may still be running.
+  private Optional<Overwrite> overwrite(AnalysisOperations.Start request) {
+    if (!records.inForce(FeatureFormat.RELEASE_07)) {
+      return Optional.empty();
+    }
+    Optional<JobId> earlier =
+        records.get(KIND, request.bucket() + "/" + request.path()).map(row -> row.value().job());
+    return Optional.of(new Overwrite(Overwrite.Mode.UNCHANGED, Optional.empty(), earlier));
+  }
+
+  /// Closes the reviews of earlier, inconclusive analyses of the same recording, wherever their
+  /// results are stored. If the new analysis is inconclusive too, it is listed in their place.
+  private void closeUnjudged(StoredAnalysis started) {
+    List<String> terms =
+        Stream.of(Review.Standing.QUESTION, Review.Standing.FAILED, Review.Standing.NOT_JUDGED)
+            .map(standing -> StoredAnalysis.openTerm(standing) + FileIndex.term(started.input(0)))
+            .toList();
+    byFile
+        .index()
+        .first(terms, PAGE)
+        .filter(row -> !row.value().job().equals(started.job()))
+        .forEach(row -> {
+          var _ = byFile.store(row, row.value().with(Review.CLOSED));
+        });
+  }
+
+  private boolean may(Caller caller, Right right, StoredAnalysis analysis) {
+    return guard.may(caller, right, analysis.bucket(), analysis.path() + "/");
+  }
+
+  private AnalysisPage list(Caller caller, AnalysisOperations.Selection selection) {
+    List<Analysis> found = new ArrayList<>();
+    Optional<String> after = selection.after();
+    while (true) {
+      var page = records.list(KIND, selection.under().orElse(""), after, PAGE);
+      for (Row<StoredAnalysis> row : page.entries()) {
+        StoredAnalysis one = row.value();
+        if (may(caller, Right.READ, one)
+            && selection.input().map(input -> reads(one, input)).orElse(true)) {
+          view(one).ifPresent(found::add);
+        }
+        after = Optional.of(row.key());
+        if (found.size() == PAGE) {
+          return new AnalysisPage(found, after);
+        }
+      }
+      if (page.last()) {
+        return new AnalysisPage(found, Optional.empty());
+      }
+    }
+  }
+
+  /// Finds an analysis of a file's content whose result the caller may read, even if the file had
+  /// another name when it was analysed.
+  ///
+  /// @param file a current version that the caller may read
+  public Optional<Analysis> ofFile(Caller caller, BucketName bucket, Listed file) {
+    return byFile
+        .of(
+            KeyScope.of(bucket, file.key()),
+            ContentTag.of(file),
+            result -> guard.may(caller, Right.WRITE, result.bucket(), result.path()))
+        .stream()
+        .filter(one -> may(caller, Right.READ, one))
+        .flatMap(one -> view(one).stream())
+        .findFirst();
+  }
+
+  private boolean reads(StoredAnalysis analysis, String place) {
+    return byFile.withAllInputs(analysis).inputs().stream()
+        .map(input -> input.bucket() + "/" + input.key())
+        .anyMatch(input -> place.endsWith("/") ? input.startsWith(place) : input.equals(place));
+  }
+
+  /// Describes an analysis, or returns empty if its result files were deleted directly.
+  Optional<Analysis> view(StoredAnalysis analysis) {
+    Optional<JobInfo> job = unlessMissing(() -> engine.jobs().progress(analysis.job()).job());
+    return switch (job.map(JobInfo::state).orElse(JobState.SUCCEEDED)) {
+      case ACCEPTED -> Optional.of(view(analysis, State.WAITING, Optional.empty()));
+      case RUNNING -> Optional.of(view(analysis, State.RUNNING, Optional.empty()));
+      case FAILED, CANCELLED ->
+          Optional.of(
+              view(
+                  analysis,
+                  State.FAILED,
+                  Optional.of(
+                      "job %s: it failed or was cancelled: see 'millrace job', and analyse again"
+                          .formatted(analysis.job()))));
+      case SUCCEEDED ->
+          unlessMissing(() -> {
+            Optional<String> failure = failure(analysis);
+            return view(analysis, failure.isPresent() ? State.FAILED : State.DONE, failure);
+          });
+    };
+  }
+
+  private Optional<String> failure(StoredAnalysis analysis) {
+    var report =
+        ObjectRef.current(analysis.bucket(), new ObjectKey(analysis.path() + "/" + Report.FILE));
+    try {
+      return engine.files().stat(report).sizeBytes() > FAILURE_BYTES
+          ? Optional.empty()
+          : Analyses.report(engine.files(), analysis.bucket(), analysis.path().value()).failure();
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.INVALID_ARGUMENT) {
+        throw e;
+      }
+      return Optional.of("report.json: it was replaced by another file: analyse again");
+    }
+  }
+
+  private Analysis view(StoredAnalysis one, State state, Optional<String> failure) {
+    return new Analysis(
+        one.bucket(),
+        one.path(),
+        byFile.withAllInputs(one).inputs(),
+        one.template(),
+        one.job(),
+        one.startedMillis(),
+        state,
+        failure,
+        Optional.of(one.recording()));
+  }
+
+  private void delete(Caller caller, AnalysisOperations.OfResult request) {
+    String key = request.bucket() + "/" + request.path();
+    Optional<Row<StoredAnalysis>> row =
+        records.get(KIND, key).filter(it -> may(caller, Right.READ, it.value()));
+    if (row.isEmpty()) {
+      throw new MillraceException(
+          ErrorCode.NO_SUCH_RECORD, Text.printable(key) + ": no such analysis: check the folder");
+    }
+    StoredAnalysis analysis = row.get().value();
+    if (!may(caller, Right.DELETE, analysis)) {
+      throw new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          Text.printable(key)
+              + ": you don't have permission to delete files in this folder: ask an administrator");
+    }
+    cancel(analysis);
+    deleteResult(caller, analysis, Set.of());
+    byFile.forget(analysis.result(), analysis.job());
+  }
+
+  private void cancel(StoredAnalysis analysis) {
+    var _ = unlessMissing(() -> engine.jobs().cancel(analysis.job()));
+  }
+
+  /// Deletes the files that jobs wrote to the result folder. Users' own files are kept, and so are
+  /// the results of other recordings in subfolders.
+  private void deleteResult(Caller caller, StoredAnalysis analysis, Set<JobId> except) {
+    String folder = analysis.path() + "/";
+    Files files = guard.files(caller);
+    for (StoredSource file : StoredSource.under(engine.files(), analysis.bucket(), folder)) {
+      ObjectRef ref = file.ref();
+      if (ref.key()
+              .value()
+              .substring(folder.length())
+              .matches("[\\w-]+\\.(?:csv|json)|charts/\\d+\\.levels|pictures/\\d+\\.png")
+          && engine.files().stat(ref).producer().filter(job -> !except.contains(job)).isPresent()) {
+        var _ = unlessMissing(() -> files.delete(ref.bucket(), ref.key(), ref.version()));
+      }
+    }
+  }
+}

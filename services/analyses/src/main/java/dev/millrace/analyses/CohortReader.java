@@ -1,0 +1,105 @@
+package dev.millrace.analyses;
+
+import dev.millrace.analysis.cohort.Outdated;
+import dev.millrace.analysis.cohort.Summaries;
+import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.run.Analyses;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.AnalysisOperations.OfResult;
+import dev.millrace.client.operation.CohortOperations;
+import dev.millrace.client.operation.CohortOperations.RecordingSummaries;
+import dev.millrace.client.operation.CohortOperations.RecordingSummary;
+import dev.millrace.model.KeyScope;
+import dev.millrace.records.Handlers;
+import dev.millrace.records.audit.Audit;
+import dev.millrace.rights.guard.Guard;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// Summarises the analysis reports that a caller may read. The caller doesn't receive the reports
+/// themselves, so the audit log records the folder whose figures were listed instead of downloads.
+/// Thread-safe.
+public final class CohortReader {
+  /// The maximum number of vital signs in one response, over all patients. Each takes about 1 KiB
+  /// of memory.
+  private static final int MAX_SIGNS = 50_000;
+
+  private final Guard guard;
+  private final Audit audit;
+  private final Millrace engine;
+  private final RecordingResults byRecording;
+
+  /// @param engine the engine, without permission checks
+  public CohortReader(Guard guard, Audit audit, Millrace engine, RecordingResults byRecording) {
+    this.byRecording = byRecording;
+    this.guard = guard;
+    this.audit = audit;
+    this.engine = engine;
+  }
+
+  public void addTo(Handlers handlers) {
+    handlers.add(CohortOperations.SUMMARISE_ANALYSES, this::summarise);
+  }
+
+  private RecordingSummaries summarise(Caller caller, CohortOperations.OfResults request) {
+    if (request.results().size() > CohortOperations.MOST_RESULTS) {
+      throw MillraceException.invalid("results: more than 1,000: ask for them in several calls");
+    }
+    Map<String, RecordingSummary> byResult = new LinkedHashMap<>();
+    Map<String, String> folders = new LinkedHashMap<>();
+    int signs = 0;
+    int answered = 0;
+    while (answered < request.results().size() && signs < MAX_SIGNS) {
+      OfResult result = request.results().get(answered++);
+      Optional<RecordingSummary> summary = summary(caller, result);
+      if (summary.isPresent()) {
+        String place = result.bucket() + "/" + result.path();
+        byResult.put(place, summary.get());
+        folders.merge(result.bucket().value(), place + "/", CohortReader::sharedFolder);
+        signs += summary.get().persons().stream().mapToInt(one -> 1 + one.signs().size()).sum();
+      }
+    }
+
+    folders.values().forEach(folder -> audit.record(caller, "list-figures", folder));
+    return new RecordingSummaries(byResult, answered);
+  }
+
+  /// Summarises one result. The path may name either the result folder or, as in
+  /// [ResultOperations], the recording.
+  private Optional<RecordingSummary> summary(Caller caller, OfResult result) {
+    boolean mayRead =
+        guard.may(caller, Right.READ, result.bucket(), result.path() + "/" + Report.FILE);
+    Optional<RecordingSummary> direct = mayRead ? read(result) : Optional.empty();
+    return direct.or(() ->
+        byRecording
+            .withReport(caller, KeyScope.of(result.bucket(), result.path()))
+            .flatMap(one -> read(new OfResult(one.bucket(), one.path()))));
+  }
+
+  private Optional<RecordingSummary> read(OfResult result) {
+    try {
+      Report report = Analyses.report(engine.files(), result.bucket(), result.path().value());
+      RecordingSummary summary = Summaries.of(report, Analyses.isStale(engine.files(), report));
+      boolean outdated =
+          byRecording.analyses().isOutdated(new KeyScope(result.bucket(), result.path() + "/"));
+      return Optional.of(outdated ? Outdated.mark(summary) : summary);
+    } catch (MillraceException e) {
+      return switch (e.code()) {
+        case NO_SUCH_BUCKET, NO_SUCH_KEY, NO_SUCH_VERSION, INVALID_ARGUMENT -> Optional.empty();
+        default -> throw e;
+      };
+    }
+  }
+
+  static String sharedFolder(String one, String other) {
+    String shared = one;
+    while (!other.startsWith(shared)) {
+      shared = shared.substring(0, shared.lastIndexOf('/', shared.length() - 2) + 1);
+    }
+    return shared;
+  }
+}

@@ -1,0 +1,355 @@
+package dev.millrace.analyses;
+
+import dev.millrace.analysis.report.Report;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.client.operation.AnalysisOperations.Input;
+import dev.millrace.model.ContentTag;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobState;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.FileIndex;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.Versions;
+import dev.millrace.records.move.Move;
+import dev.millrace.records.move.MovedKey;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Stores analysis records and finds them by file. An analysis belongs to the content that it read,
+/// whatever that content is now called. Its record is updated when the inputs or the result are
+/// renamed. This class doesn't check permissions. Thread-safe.
+public final class FileAnalyses {
+  /// The main input file, result folder and job of an analysis.
+  public record FileAnalysis(KeyScope mainFile, KeyScope result, JobId job) {}
+
+  private final Records records;
+  private final Versions versions;
+  private final FileIndex<StoredAnalysis> index;
+
+  public FileAnalyses(Catalog catalog) {
+    this.records = new Records(catalog);
+    this.versions = new Versions(catalog);
+    this.index =
+        new FileIndex<>(
+            records,
+            StoredAnalysis.KIND,
+            StoredAnalysis.BY_FILE,
+            StoredAnalysis::terms,
+            this::withContents);
+  }
+
+  FileIndex<StoredAnalysis> index() {
+    return index;
+  }
+
+  /// Returns whether [#within] might find anything. This is a cheap check that parses no JSON.
+  public static boolean mayExist(Records records, KeyScope scope) {
+    return FileIndex.mayFind(records, StoredAnalysis.KIND, StoredAnalysis.BY_FILE, scope);
+  }
+
+  /// Returns the analyses that have their result or an input within a scope.
+  public List<FileAnalysis> within(KeyScope scope) {
+    return index.find(List.of(FileIndex.within(scope))).stream()
+        .map(FileAnalyses::summary)
+        .toList();
+  }
+
+  /// Streams all analyses, reading one page at a time.
+  public Stream<FileAnalysis> all() {
+    return records.stream(StoredAnalysis.KIND, "").map(FileAnalyses::summary);
+  }
+
+  /// Returns the analysis whose result is this folder, followed by the analyses with results inside
+  /// it.
+  public Stream<FileAnalysis> under(KeyScope folder) {
+    String prefix = folder.toString();
+    return Stream.concat(
+            records.get(StoredAnalysis.KIND, KeyPaths.stem(prefix)).stream(),
+            records.stream(StoredAnalysis.KIND, prefix))
+        .map(FileAnalyses::summary);
+  }
+
+  private static FileAnalysis summary(Row<StoredAnalysis> row) {
+    return new FileAnalysis(row.value().input(0), row.value().result(), row.value().job());
+  }
+
+  /// Stores a record, and returns the one that it replaces.
+  Optional<StoredAnalysis> put(StoredAnalysis analysis) {
+    StoredAnalysis whole = withContents(analysis);
+    return Records.retrying(() -> {
+      Optional<Row<StoredAnalysis>> earlier = records.get(StoredAnalysis.KIND, whole.key());
+      records.change(index.write(earlier, whole.key(), whole));
+      return earlier.map(Row::value);
+    });
+  }
+
+  /// Deletes the record for a result folder, provided that the record still belongs to this job.
+  public void forget(KeyScope result, JobId job) {
+    String folder = result.toString();
+    Records.retry(() -> {
+      Optional<Row<StoredAnalysis>> row =
+          records
+              .get(StoredAnalysis.KIND, folder.substring(0, folder.length() - 1))
+              .filter(it -> it.value().job().equals(job));
+      row.map(index::delete).ifPresent(records::change);
+    });
+  }
+
+  /// Fills in the content tags of the inputs from the job record. Only the job knows the exact
+  /// versions of inputs that were specified without one.
+  private StoredAnalysis withContents(StoredAnalysis analysis) {
+    if (!analysis.contents().isEmpty()) {
+      return analysis;
+    }
+    List<ContentTag> contents =
+        versions.job(origin(analysis.job())).stream()
+            .flatMap(job -> job.spec().inputs().stream())
+            .limit(analysis.inputs().size())
+            .flatMap(ref -> versions.find(ref).stream())
+            .map(ContentTag::of)
+            .toList();
+    return contents.size() == analysis.inputs().size()
+        ? analysis.with(analysis.inputs(), contents)
+        : analysis;
+  }
+
+  /// Returns the analysis with all its inputs, including those that didn't fit into its record.
+  /// Don't store the returned value.
+  StoredAnalysis withAllInputs(StoredAnalysis analysis) {
+    if (analysis.inputs().size() < StoredAnalysis.MAX_INPUTS) {
+      return analysis;
+    }
+    List<Input> inputs = new ArrayList<>(analysis.inputs());
+    List<ContentTag> contents = new ArrayList<>(analysis.contents());
+    new AnalysedFiles(versions.catalog())
+        .of(analysis.job(), analysis.inputs()).stream()
+            .skip(inputs.size())
+            .forEach(file -> {
+              ObjectRef ref = file.version();
+              inputs.add(new Input(ref.bucket(), ref.key(), ref.version(), Optional.empty()));
+              file.content().ifPresent(contents::add);
+            });
+    return analysis.with(inputs, contents);
+  }
+
+  /// Returns whether the recording behind a folder's report has been replaced since the analysis.
+  /// The report may be a copy.
+  boolean isOutdated(KeyScope result) {
+    var files = new AnalysedFiles(versions.catalog());
+    List<Input> recorded =
+        records
+            .get(StoredAnalysis.KIND, KeyPaths.stem(result.toString()))
+            .map(Row::value)
+            .filter(it -> hasResult(it, result))
+            .map(StoredAnalysis::inputs)
+            .orElse(List.of());
+    return versions
+        .find(ObjectRef.current(result.bucket(), new ObjectKey(result.path() + Report.FILE)))
+        .flatMap(report -> report.stored().producer())
+        .filter(job -> files.anyReplaced(files.of(job, recorded), result))
+        .isPresent();
+  }
+
+  /// Returns the job that actually computed a job's result, which differs if the result was reused.
+  private JobId origin(JobId id) {
+    return versions.job(id).flatMap(Job::reusedFrom).orElse(id);
+  }
+
+  /// Returns the analyses of the current content of a main file and its companion files. Analyses
+  /// run under this name come first, and then the newest.
+  ///
+  /// @param mayChange tests whether a rename detected here may be saved in the record for a given
+  ///   result
+  List<StoredAnalysis> of(KeyScope file, ContentTag content, Predicate<KeyScope> mayChange) {
+    List<StoredAnalysis> found = new ArrayList<>();
+    for (Row<StoredAnalysis> row : index.find(List.of(FileIndex.term(content)))) {
+      StoredAnalysis analysis = withAllInputs(row.value());
+      Rename rename = Rename.between(analysis.input(0), file);
+      if (analysis.contents().size() == analysis.inputs().size()
+          && IntStream.range(1, analysis.inputs().size())
+              .allMatch(i ->
+                  holding(rename.of(analysis.input(i)), analysis.contents().get(i)).isPresent())) {
+        StoredAnalysis present = follow(row, rename, mayChange);
+        if (stands(present)) {
+          found.add(present);
+        }
+      }
+    }
+    found.sort(
+        Comparator.comparing((StoredAnalysis one) -> one.input(0).equals(file))
+            .thenComparingLong(StoredAnalysis::startedMillis)
+            .reversed());
+    return found;
+  }
+
+  /// Returns whether the analysis is still valid: either its result is in place, or its job hasn't
+  /// succeeded. A different result may have been moved into its folder.
+  boolean stands(StoredAnalysis analysis) {
+    return hasResult(analysis, analysis.result())
+        || versions
+            .job(analysis.job())
+            .filter(job -> job.state() != JobState.SUCCEEDED)
+            .isPresent();
+  }
+
+  /// Returns the record changes needed for keys that are being moved. A result's location follows
+  /// its report or, if there is no report, its main file.
+  List<RecordChange> moving(Move move, List<MovedKey> keys) {
+    Map<KeyScope, MovedKey> byName = new HashMap<>();
+    List<String> terms = new ArrayList<>();
+    for (MovedKey key : keys) {
+      byName.put(key.from(), key);
+      terms.add(FileIndex.term(key.from()));
+      if (key.from().path().endsWith("/" + Report.FILE)) {
+        terms.add(FileIndex.term(folderOf(key.from())));
+      }
+    }
+    List<RecordChange> changes = new ArrayList<>();
+    for (Row<StoredAnalysis> row : index.find(terms)) {
+      StoredAnalysis before = row.value();
+      var report = new KeyScope(before.bucket(), before.result().path() + Report.FILE);
+      Optional<KeyScope> result =
+          Optional.ofNullable(byName.get(report))
+              .map(key -> folderOf(key.to()))
+              .or(() ->
+                  move.target(before.result())
+                      .filter(to ->
+                          byName.containsKey(before.input(0))
+                              && versions.isVacant(report)
+                              && versions.isVacant(to)))
+              .filter(to -> !to.path().isEmpty());
+      StoredAnalysis after =
+          result
+              .map(before::at)
+              .orElse(before)
+              .with(
+                  before.inputs().stream().map(it -> moved(it, byName)).toList(),
+                  before.contents());
+      changes.addAll(index.write(Optional.of(row), after.key(), after));
+    }
+    return changes;
+  }
+
+  private static KeyScope folderOf(KeyScope file) {
+    return new KeyScope(file.bucket(), KeyPaths.parent(file.path()));
+  }
+
+  private static Input moved(Input input, Map<KeyScope, MovedKey> byName) {
+    MovedKey key = byName.get(KeyScope.of(input.bucket(), input.key()));
+    return key == null
+        ? input
+        : new Input(
+            key.to().bucket(),
+            new ObjectKey(key.to().path()),
+            input.version().map(id -> key.copies().getOrDefault(id, id)),
+            input.name());
+  }
+
+  /// Updates the records whose inputs or results have moved from `from` to `to`.
+  ///
+  /// @param mayChange tests whether the record for a given result may be changed
+  void follow(KeyScope from, KeyScope to, Predicate<KeyScope> mayChange) {
+    for (Row<StoredAnalysis> row : index.find(List.of(FileIndex.within(from)))) {
+      var _ = follow(row, new Rename(from, to), mayChange);
+    }
+  }
+
+  private StoredAnalysis follow(
+      Row<StoredAnalysis> row, Rename rename, Predicate<KeyScope> mayChange) {
+    StoredAnalysis before = row.value();
+    if (rename.from().equals(rename.to())) {
+      return before;
+    }
+    List<Input> inputs = new ArrayList<>(before.inputs());
+    for (int i = 0; i < before.contents().size(); i++) {
+      Optional<StoredVersion> there = holding(rename.of(before.input(i)), before.contents().get(i));
+      if (there.isPresent() && holding(before.input(i), before.contents().get(i)).isEmpty()) {
+        inputs.set(
+            i,
+            new Input(
+                there.get().bucket(),
+                there.get().key(),
+                Optional.of(there.get().id()),
+                inputs.get(i).name()));
+      }
+    }
+    KeyScope moved = rename.of(before.result());
+    boolean resultMoved =
+        !moved.path().isEmpty() && !hasResult(before, before.result()) && hasResult(before, moved);
+    StoredAnalysis after =
+        (resultMoved ? before.at(moved) : before).with(inputs, before.contents());
+    if (!after.equals(before) && mayChange.test(after.result())) {
+      // If this fails, the next lookup of the file detects the rename again.
+      var _ = store(row, after);
+    }
+    return after;
+  }
+
+  /// Updates a record. Returns false if it was changed concurrently, or if the disks are full.
+  boolean store(Row<StoredAnalysis> before, StoredAnalysis after) {
+    return Failures.tolerating(
+        Set.of(ErrorCode.PRECONDITION_FAILED, ErrorCode.DISK_FULL),
+        () -> records.change(index.write(Optional.of(before), after.key(), after)));
+  }
+
+  Optional<StoredVersion> holding(KeyScope file, ContentTag content) {
+    return versions
+        .find(ObjectRef.current(file.bucket(), new ObjectKey(file.path())))
+        .filter(version -> ContentTag.of(version).equals(content));
+  }
+
+  boolean hasResult(StoredAnalysis analysis, KeyScope folder) {
+    return resultFile(analysis, folder, Report.FILE).isPresent();
+  }
+
+  /// Returns a file in a folder, provided that this analysis produced it.
+  Optional<StoredVersion> resultFile(StoredAnalysis analysis, KeyScope folder, String name) {
+    return versions
+        .find(ObjectRef.current(folder.bucket(), new ObjectKey(folder.path() + name)))
+        .filter(file ->
+            file.stored()
+                .producer()
+                .filter(
+                    job -> job.equals(analysis.job()) || origin(job).equals(origin(analysis.job())))
+                .isPresent());
+  }
+
+  private record Rename(KeyScope from, KeyScope to) {
+    /// Infers the rename that turned `before` into `after`. It picks the highest folder whose
+    /// rename explains the new name, or else the file itself.
+    static Rename between(KeyScope before, KeyScope after) {
+      List<KeyScope> from = before.withAncestors();
+      List<KeyScope> to = after.withAncestors();
+      int level = 0;
+      while (level + 1 < Math.min(from.size(), to.size())
+          && before
+              .path()
+              .substring(from.get(level + 1).path().length())
+              .equals(after.path().substring(to.get(level + 1).path().length()))) {
+        level++;
+      }
+      return new Rename(from.get(level), to.get(level));
+    }
+
+    KeyScope of(KeyScope name) {
+      return name.moved(from, to);
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package dev.millrace.analyses;
+
+import dev.millrace.analyses.Review.Message;
+import dev.millrace.client.operation.RuleOperations.FindingDetail;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// Notifies alert recipients about the findings of analyses that rules started. Each channel
+/// receives a message once, unless the sender crashes just after sending it. Thread-safe.
+///
+/// @param wanted returns the level of detail that the named rule currently sends
+public record FindingMessages(
+    FileAnalyses analyses, Function<String, Optional<FindingDetail>> wanted) {
+  /// The number of findings per step that get their own message. The rest are combined into one.
+  private static final int MAX_SINGLE_MESSAGES = 5;
+
+  private static final int STEP_FINDINGS = 200;
+  private static final int MAX_ENTRIES = 10_000;
+
+  /// A way to deliver messages to the alert recipients.
+  @FunctionalInterface
+  public interface Channel {
+    /// Returns false when the message may not have arrived.
+    boolean send(String key, String text, String link);
+  }
+
+  /// Sends the findings that a channel hasn't received yet, worst first.
+  ///
+  /// @param names the names of all channels
+  public void send(String name, Set<String> names, Channel channel) {
+    List<StoredAnalysis> due = new ArrayList<>();
+    analyses
+        .index()
+        .first(List.of(StoredAnalysis.DUE), MAX_ENTRIES)
+        .filter(row -> !message(row.value()).sent().contains(name))
+        .limit(STEP_FINDINGS)
+        .forEach(row -> {
+          if (wanted.apply(message(row.value()).rule()).isPresent()) {
+            due.add(row.value());
+          } else {
+            noteSent(row.value(), names, names);
+          }
+        });
+    due.sort(
+        Comparator.comparing(
+            one -> one.review().orElseThrow(),
+            Comparator.comparing(Review::standing).thenComparingDouble(it -> -it.priority())));
+    for (StoredAnalysis one : due.subList(0, Math.min(MAX_SINGLE_MESSAGES, due.size()))) {
+      if (!channel.send(
+          "finding/" + one.job(), text(one), message(one).origin() + "/findings/" + one.job())) {
+        return;
+      }
+      noteSent(one, Set.of(name), names);
+    }
+    List<StoredAnalysis> rest = due.stream().skip(MAX_SINGLE_MESSAGES).toList();
+    String more =
+        rest.size() == 1 ? "1 more recording needs" : rest.size() + " more recordings need";
+    if (!rest.isEmpty()
+        && channel.send(
+            "finding/more/" + rest.getFirst().job(),
+            more + " attention",
+            message(rest.getFirst()).origin() + "/")) {
+      rest.forEach(one -> noteSent(one, Set.of(name), names));
+    }
+  }
+
+  private static Message message(StoredAnalysis analysis) {
+    return analysis.review().flatMap(Review::message).orElseThrow();
+  }
+
+  /// Builds the message text. It omits the rule's name, which may be the name of a patient's
+  /// folder.
+  private String text(StoredAnalysis analysis) {
+    Message message = message(analysis);
+    String what =
+        switch (analysis.review().orElseThrow().standing()) {
+          case NEEDS_LOOK -> "a recording needs review";
+          case QUESTION -> "a recording has an open question";
+          case FAILED -> "a recording could not be analysed";
+          case NOT_JUDGED, PENDING, CLOSED -> "a recording could not be judged";
+        };
+    boolean detailed =
+        message.details().isPresent()
+            && wanted.apply(message.rule()).equals(Optional.of(FindingDetail.DETAILS));
+    return detailed ? what + " (" + message.details().get() + ")" : what;
+  }
+
+  /// Records that channels have received a message. The record is looked up again, because it may
+  /// have been moved or marked as seen in the meantime.
+  private void noteSent(StoredAnalysis analysis, Set<String> channels, Set<String> all) {
+    Records.retry(() -> {
+      Optional<Row<StoredAnalysis>> row =
+          analyses
+              .index()
+              .first(List.of(StoredAnalysis.jobTerm(analysis.job())), 1)
+              .filter(it -> it.value().review().orElseThrow().due())
+              .findAny();
+      row.map(Row::value)
+          .ifPresent(now -> {
+            Message before = message(now);
+            List<String> sent =
+                Stream.concat(before.sent().stream(), channels.stream()).distinct().toList();
+            Review after =
+                now.review()
+                    .orElseThrow()
+                    .with(
+                        sent.containsAll(all)
+                            ? Optional.empty()
+                            : Optional.of(
+                                new Message(
+                                    before.rule(), before.origin(), before.details(), sent)));
+            analyses
+                .index()
+                .records()
+                .change(analyses.index().write(row, now.key(), now.with(after)));
+          });
+    });
+  }
+}

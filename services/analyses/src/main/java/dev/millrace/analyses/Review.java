@@ -1,0 +1,84 @@
+package dev.millrace.analyses;
+
+import dev.millrace.client.operation.AttentionOperations.Seen;
+import java.util.List;
+import java.util.Optional;
+
+/// Tracks whether an analysis needs a person's attention. It is part of the analysis record, so it
+/// is moved and erased with the analysis. The measured values stay in the report, which is
+/// encrypted.
+///
+/// @param priority orders reviews with the same status, highest first
+/// @param message the notification, present until the alert recipients have received it
+/// @param earlier the known findings, present while a result from an earlier release is being
+///   recomputed
+record Review(
+    Standing standing,
+    double priority,
+    Optional<Seen> seen,
+    Optional<Message> message,
+    Optional<Earlier> earlier) {
+  static final Review PENDING = new Review(Standing.PENDING, 0, Optional.empty(), Optional.empty());
+  static final Review CLOSED = new Review(Standing.CLOSED, 0, Optional.empty(), Optional.empty());
+
+  Review(Standing standing, double priority, Optional<Seen> seen, Optional<Message> message) {
+    this(standing, priority, seen, message, Optional.empty());
+  }
+
+  /// The findings that users already know from the result that is being recomputed.
+  ///
+  /// @param findings the first [#MAX_FINDINGS] of [Verdict#findings]
+  record Earlier(Standing standing, List<Integer> findings, Optional<Seen> seen) {
+    static final int MAX_FINDINGS = 500;
+
+    /// Whether a result has nothing that is new or worse.
+    boolean covers(Verdict verdict) {
+      return verdict.standing() == Standing.NOT_JUDGED
+          || (verdict.standing() == standing && findings.containsAll(verdict.findings()));
+    }
+  }
+
+  /// The status of a review. The constant names are used in index keys.
+  enum Standing {
+    /// The report has not been read yet.
+    PENDING,
+    NEEDS_LOOK,
+    QUESTION,
+    FAILED,
+    NOT_JUDGED,
+    /// Nothing stands out, or the analysis is old or has been superseded. This status is final.
+    CLOSED
+  }
+
+  /// The notification that a rule sends to the alert recipients.
+  ///
+  /// @param origin the base URL of the link in the message; empty until the analysis has finished
+  /// @param details present if the rule asked for the file name and the finding; an empty string
+  ///   until the analysis has finished
+  /// @param sent the channels that have received the message
+  record Message(String rule, String origin, Optional<String> details, List<String> sent) {}
+
+  /// Whether the analysis is still listed as needing attention.
+  boolean open() {
+    return standing != Standing.CLOSED && seen.isEmpty();
+  }
+
+  /// Whether its message is ready to be sent.
+  boolean due() {
+    return open() && standing != Standing.PENDING && message.isPresent();
+  }
+
+  Review with(Optional<Message> other) {
+    return new Review(standing, priority, seen, other, earlier);
+  }
+
+  Review after(Optional<Earlier> other) {
+    return new Review(standing, priority, seen, message, other);
+  }
+
+  /// Sets or clears the seen mark and drops the pending message, since nobody needs to be notified
+  /// of a finding that has been seen.
+  Review seenBy(Optional<Seen> other) {
+    return new Review(standing, priority, other, Optional.empty());
+  }
+}

@@ -1,0 +1,206 @@
+package dev.millrace.analyses;
+
+import static dev.millrace.records.Versions.unlessMissing;
+
+import dev.millrace.analyses.Review.Message;
+import dev.millrace.analyses.Review.Standing;
+import dev.millrace.analysis.run.Analyses;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.Millrace;
+import dev.millrace.model.JobState;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.duty.DutyRun;
+import dev.millrace.records.FileIndex;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.wire.FeatureFormat;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Reads the report of each finished analysis, and records whether the analysis needs a person's
+/// attention. Thread-safe. See decision 156.
+public final class Reviewer {
+  /// The age at which a review is closed if the analysis comes from an earlier release or has lost
+  /// its result.
+  private static final Duration RECENT = Duration.ofDays(30);
+
+  /// The maximum number of records that one step reads.
+  private static final int STEP_RECORDS = 200;
+
+  /// The key of an index entry that marks that every analysis has been given a review.
+  private static final String COMPLETE = "#reviewed";
+
+  private static final int TEXT_CHARACTERS = 400;
+
+  private final Records records;
+  private final FileAnalyses analyses;
+  private final Millrace engine;
+  private final Supplier<Optional<String>> publicUrl;
+  private final Clock clock;
+
+  /// The cursors from which the next step continues, for pending analyses and for analyses from
+  /// earlier releases.
+  private volatile Optional<String> pendingAfter = Optional.empty();
+
+  private volatile Optional<String> earlierAfter = Optional.empty();
+
+  /// @param engine the engine, without permission checks
+  /// @param publicUrl this gateway's URL; empty while it isn't listening
+  public Reviewer(
+      Catalog catalog, Millrace engine, Supplier<Optional<String>> publicUrl, Clock clock) {
+    this.records = new Records(catalog);
+    this.analyses = new FileAnalyses(catalog);
+    this.engine = engine;
+    this.publicUrl = publicUrl;
+    this.clock = clock;
+  }
+
+  /// One step of the duty `findings`.
+  public void step() {
+    if (!records.any(StoredAnalysis.KIND, "")) {
+      DutyRun.idleUntilCatalogChanges();
+      return;
+    }
+    if (!records.any(StoredAnalysis.BY_FILE, COMPLETE) && records.inForce(FeatureFormat.MOVES)) {
+      enterEarlier();
+    }
+    var page =
+        records.list(
+            StoredAnalysis.BY_FILE,
+            StoredAnalysis.openTerm(Standing.PENDING),
+            pendingAfter,
+            STEP_RECORDS);
+    pendingAfter = next(page);
+    for (String key : page.entries().stream().map(it -> it.value().key()).distinct().toList()) {
+      try {
+        records
+            .get(StoredAnalysis.KIND, key)
+            .ifPresent(row -> {
+              var _ = review(row);
+            });
+      } catch (MillraceException e) {
+        DutyRun.failed(e);
+      }
+    }
+  }
+
+  private void enterEarlier() {
+    var page = records.list(StoredAnalysis.KIND, "", earlierAfter, STEP_RECORDS);
+    boolean all = true;
+    for (Row<StoredAnalysis> row : page.entries()) {
+      if (row.value().review().isEmpty()) {
+        all &=
+            analyses.store(
+                row, row.value().with(isRecent(row.value()) ? Review.PENDING : Review.CLOSED));
+      }
+    }
+    if (all) {
+      earlierAfter = next(page);
+      if (page.last()) {
+        records.change(StoredAnalysis.BY_FILE.put(COMPLETE, new FileIndex.Entry("")));
+      }
+    }
+  }
+
+  private static Optional<String> next(Page<? extends Row<?>> page) {
+    return page.last() ? Optional.empty() : Optional.of(page.entries().getLast().key());
+  }
+
+  private boolean isRecent(StoredAnalysis analysis) {
+    return clock.currentMillis() - analysis.startedMillis() < RECENT.toMillis();
+  }
+
+  /// Reads the job and the report, and updates the review if it has changed. Returns empty until
+  /// the job has finished.
+  Optional<Verdict> review(Row<StoredAnalysis> row) {
+    StoredAnalysis analysis = row.value();
+    Optional<Verdict> verdict = verdict(analysis);
+    analysis
+        .review()
+        .filter(before -> before.standing() != Standing.CLOSED)
+        .flatMap(before -> after(analysis, before, verdict).filter(it -> !it.equals(before)))
+        .ifPresent(after -> {
+          var _ = analyses.store(row, analysis.with(after));
+        });
+    return verdict;
+  }
+
+  /// Closes the review of an old analysis whose result has been deleted. A recent result may still
+  /// be restored from the trash.
+  void noteMissing(Row<StoredAnalysis> row) {
+    if (!isRecent(row.value())) {
+      var _ = analyses.store(row, row.value().with(Review.CLOSED));
+    }
+  }
+
+  /// Returns the next state of a review, or empty while the public URL needed for its message is
+  /// unknown.
+  private Optional<Review> after(
+      StoredAnalysis analysis, Review before, Optional<Verdict> verdict) {
+    Standing standing = verdict.map(Verdict::standing).orElse(Standing.PENDING);
+    double priority = verdict.map(Verdict::priority).orElse(0.0);
+    Optional<Review.Earlier> known =
+        before.earlier().filter(earlier -> verdict.filter(earlier::covers).isPresent());
+    if (known.isPresent()) {
+      return Optional.of(
+          new Review(standing, priority, before.seen().or(known.get()::seen), Optional.empty()));
+    }
+    var after =
+        new Review(
+            standing,
+            priority,
+            before.standing() == standing || before.standing() == Standing.PENDING
+                ? before.seen()
+                : Optional.empty(),
+            standing == Standing.CLOSED ? Optional.empty() : before.message(),
+            verdict.isEmpty() ? before.earlier() : Optional.empty());
+    if (verdict.isEmpty() || after.message().isEmpty() || standing == before.standing()) {
+      return Optional.of(after);
+    }
+    Message asked = after.message().get();
+    String details =
+        Text.printable(analysis.input(0) + ": " + verdict.get().text(), TEXT_CHARACTERS);
+    return publicUrl
+        .get()
+        .map(origin ->
+            after.with(
+                Optional.of(
+                    new Message(
+                        asked.rule(), origin, asked.details().map(_ -> details), List.of()))));
+  }
+
+  private Optional<Verdict> verdict(StoredAnalysis analysis) {
+    return switch (state(analysis)) {
+      case ACCEPTED, RUNNING -> Optional.empty();
+      case FAILED -> Optional.of(Verdict.failed("its job has failed"));
+      case CANCELLED -> Optional.of(Verdict.failed("its job was cancelled"));
+      case SUCCEEDED -> Optional.of(ofReport(analysis));
+    };
+  }
+
+  /// Returns the state of the analysis job. A job whose record no longer exists counts as
+  /// succeeded.
+  JobState state(StoredAnalysis analysis) {
+    return unlessMissing(() -> engine.jobs().progress(analysis.job()).job().state())
+        .orElse(JobState.SUCCEEDED);
+  }
+
+  private Verdict ofReport(StoredAnalysis analysis) {
+    try {
+      return analyses.hasResult(analysis, analysis.result())
+          ? Verdict.of(Analyses.report(engine.files(), analysis.bucket(), analysis.path().value()))
+          : Verdict.failed("its report was deleted or replaced");
+    } catch (MillraceException e) {
+      if (e.code().kind() != ErrorCode.Kind.USER && e.code().kind() != ErrorCode.Kind.CORRUPT) {
+        throw e;
+      }
+      return Verdict.failed("its report can't be read");
+    }
+  }
+}

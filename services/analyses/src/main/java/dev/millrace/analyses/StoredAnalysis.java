@@ -1,0 +1,108 @@
+package dev.millrace.analyses;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.client.operation.AnalysisOperations.Input;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ContentTag;
+import dev.millrace.model.JobId;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Sha256;
+import dev.millrace.records.FileIndex;
+import dev.millrace.records.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The catalog record of an analysis, keyed by the `BUCKET/PATH` of its result.
+///
+/// @param inputs the input files, limited to the first `MAX_INPUTS`
+/// @param contents the content tags of `inputs`; empty in records written by release 0.2
+/// @param review empty in records written by earlier releases
+record StoredAnalysis(
+    BucketName bucket,
+    ObjectKey path,
+    List<Input> inputs,
+    String template,
+    JobId job,
+    long startedMillis,
+    List<ContentTag> contents,
+    Optional<Review> review) {
+  static final int MAX_INPUTS = 100;
+
+  /// The index term for analyses whose message is ready to be sent.
+  static final String DUE = "+";
+
+  static final Kind<StoredAnalysis> KIND =
+      new Kind<>("analysis", StoredAnalysis.class, Kind.Access.NONE);
+
+  static final Kind<FileIndex.Entry> BY_FILE =
+      new Kind<>("analysis-of-file", FileIndex.Entry.class, Kind.Access.NONE);
+
+  /// Returns the prefix of the index terms for open reviews with a given status. The name of the
+  /// result or of the main file follows it.
+  static String openTerm(Review.Standing standing) {
+    return "?" + standing + " ";
+  }
+
+  static String jobTerm(JobId job) {
+    return "@" + job;
+  }
+
+  String key() {
+    return bucket + "/" + path;
+  }
+
+  KeyScope result() {
+    return new KeyScope(bucket, path + "/");
+  }
+
+  /// Returns an identifier that is the same for all analyses of the same files with the same
+  /// content.
+  String recording() {
+    return Sha256.of((input(0) + "\0" + (contents.isEmpty() ? job : contents)).getBytes(UTF_8))
+        .toString();
+  }
+
+  KeyScope input(int index) {
+    return KeyScope.of(inputs.get(index).bucket(), inputs.get(index).key());
+  }
+
+  /// Returns the index terms. An analysis is indexed by its result, the names of its inputs and the
+  /// content of its main file. If it has a review, it is also indexed by its job and by what
+  /// remains to be done.
+  List<String> terms() {
+    List<String> terms = new ArrayList<>(List.of(FileIndex.term(result())));
+    inputs.forEach(input -> terms.add(FileIndex.term(KeyScope.of(input.bucket(), input.key()))));
+    contents.stream().limit(1).map(FileIndex::term).forEach(terms::add);
+    review.ifPresent(it -> {
+      terms.add(jobTerm(job));
+      if (it.open()) {
+        Stream.of(result(), input(0))
+            .forEach(name -> terms.add(openTerm(it.standing()) + FileIndex.term(name)));
+      }
+      if (it.due()) {
+        terms.add(DUE);
+      }
+    });
+    return terms;
+  }
+
+  StoredAnalysis at(KeyScope folder) {
+    var place = new ObjectKey(folder.path().substring(0, folder.path().length() - 1));
+    return new StoredAnalysis(
+        folder.bucket(), place, inputs, template, job, startedMillis, contents, review);
+  }
+
+  StoredAnalysis with(List<Input> otherInputs, List<ContentTag> otherContents) {
+    return new StoredAnalysis(
+        bucket, path, otherInputs, template, job, startedMillis, otherContents, review);
+  }
+
+  StoredAnalysis with(Review other) {
+    return new StoredAnalysis(
+        bucket, path, inputs, template, job, startedMillis, contents, Optional.of(other));
+  }
+}

@@ -1,0 +1,82 @@
+package dev.millrace.erase;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.SourceRecords;
+import dev.millrace.model.catalog.SourceRecords.Source;
+import dev.millrace.net.Catalog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Traces copies whose data was rewritten instead of shared, using their [SourceRecords].
+record CopyTrace(Findings findings, Evidence evidence) {
+  void run(Catalog catalog) {
+    CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_COPY, "")
+        .forEach(record -> follow(record.value()));
+  }
+
+  /// Traces the copy that one source record describes.
+  void follow(Bytes value) {
+    List<Source> row = SourceRecords.decode(value);
+    Source copy = row.getFirst();
+    List<Source> sources = row.subList(1, row.size());
+    Source first = sources.getFirst();
+    if (first.isLocal()) {
+      // The archive's other files may contain other people's data.
+      sources.stream()
+          .flatMap(file -> evidence.asLocal(file).stream())
+          .reduce(Derivation::closer)
+          .ifPresent(it ->
+              findings.expect(
+                  copy.version(),
+                  it.atBest(Closeness.MIXED)
+                      .because("a shipped folder with the bytes of " + it.reason())));
+      return;
+    }
+    // A copy with the same content as its source is compared with other files separately.
+    Optional<Derivation> traced =
+        sources.size() == 1 && first.content().equals(copy.content())
+            ? evidence.proven(first, () -> "").map(it -> it.because("a copy of " + it.reason()))
+            : ofCopy(copy.takenBytes(), sources);
+    traced.ifPresent(derivation -> {
+      findings.expect(copy, derivation);
+      if (copy.producer().isEmpty()) {
+        findings.expectContent(copy, derivation);
+      }
+    });
+    // Clients move large files with such copies, so the source belongs to the erasure if the copy
+    // does. A copy that only possibly belongs says nothing about a job result, which is classified
+    // by its inputs.
+    if (isWhole(copy, first) && !findings.isSpared(copy.version())) {
+      boolean upload = evidence.origins().result(first).isEmpty();
+      Derivation.closest(findings.named(copy.version()), findings.sharing(copy))
+          .filter(it -> upload || it.group().within(Closeness.MIXED))
+          .ifPresent(
+              it -> findings.expect(first, it.because("a copy or another name of " + it.reason())));
+    }
+  }
+
+  /// Returns whether a copy consists of all the bytes of a source and nothing else.
+  static boolean isWhole(Source copy, Source source) {
+    return source.takenBytes() == source.content().sizeBytes()
+        && source.takenBytes() == copy.takenBytes();
+  }
+
+  /// Classifies a copy of the given size by its sources.
+  Optional<Derivation> ofCopy(long sizeBytes, List<Source> sources) {
+    List<Optional<Derivation>> derivations =
+        new ArrayList<>(sources.stream().map(this::ofSource).toList());
+    if (sources.stream().mapToLong(Source::takenBytes).sum() < sizeBytes) {
+      derivations.add(Optional.empty()); // The other bytes were uploaded.
+    }
+    return Derivation.ofAll(derivations)
+        .map(derivation -> derivation.because("a copy of bytes of " + derivation.reason()));
+  }
+
+  private Optional<Derivation> ofSource(Source source) {
+    return evidence
+        .proven(source, () -> "")
+        .or(() -> evidence.suspected(source).map(it -> it.because("a file (" + it.reason() + ")")));
+  }
+}

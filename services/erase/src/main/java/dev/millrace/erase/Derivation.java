@@ -1,0 +1,49 @@
+package dev.millrace.erase;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// How closely something is related to the files being erased, and the reason to show the user.
+record Derivation(Closeness group, String reason) {
+  Derivation because(String other) {
+    return new Derivation(group, other);
+  }
+
+  /// Returns this derivation, weakened if necessary so that it is no closer than `limit`.
+  Derivation atBest(Closeness limit) {
+    return group.within(limit) ? new Derivation(limit, reason) : this;
+  }
+
+  /// Returns the closer of two derivations, or the first if they are equally close.
+  static Derivation closer(Derivation first, Derivation second) {
+    return first.group.within(second.group) ? first : second;
+  }
+
+  /// Returns the closest of the derivations that are present.
+  @SafeVarargs
+  static Optional<Derivation> closest(Optional<Derivation>... candidates) {
+    List<Derivation> present = new ArrayList<>();
+    for (Optional<Derivation> candidate : candidates) {
+      candidate.ifPresent(present::add);
+    }
+    return present.stream().reduce(Derivation::closer);
+  }
+
+  /// Combines the derivations of several sources into the derivation of their product. The reason
+  /// is taken from the closest source.
+  ///
+  /// @param sources one entry per source, empty if the source is unrelated to the erasure
+  static Optional<Derivation> ofAll(List<Optional<Derivation>> sources) {
+    boolean allOwn =
+        sources.stream()
+            .allMatch(source -> source.filter(it -> it.group == Closeness.OWN).isPresent());
+    return sources.stream()
+        .flatMap(Optional::stream)
+        .reduce(Derivation::closer)
+        .map(closest ->
+            allOwn || sources.size() == 1
+                ? closest
+                : closest.atBest(Closeness.MIXED).because(closest.reason + " and other files"));
+  }
+}

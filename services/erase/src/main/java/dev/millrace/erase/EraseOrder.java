@@ -1,0 +1,29 @@
+package dev.millrace.erase;
+
+import dev.millrace.client.operation.EraseOperations.Group;
+import dev.millrace.model.KeyScope;
+import dev.millrace.records.Kind;
+import dev.millrace.wire.FeatureFormat;
+import java.util.List;
+
+/// An erasure request. It is stored under a random id until the erasure has finished.
+///
+/// @param storedUntilMillis the cutoff time. Anything stored in the target or moved there later
+///   isn't erased
+record EraseOrder(KeyScope target, Group upTo, List<KeyScope> except, long storedUntilMillis) {
+  static final Kind<EraseOrder> KIND =
+      new Kind<>("erasure", EraseOrder.class, Kind.Access.NONE).since(FeatureFormat.INDEXES);
+
+  /// Returns whether a name is in the target and not excluded.
+  boolean covers(KeyScope name) {
+    return target.covers(name) && !excepts(name);
+  }
+
+  boolean names(KeyScope name, long millis) {
+    return covers(name) && millis <= storedUntilMillis;
+  }
+
+  boolean excepts(KeyScope name) {
+    return except.stream().anyMatch(scope -> scope.covers(name));
+  }
+}

@@ -1,0 +1,183 @@
+package dev.millrace.erase;
+
+import dev.millrace.analyses.FileAnalyses;
+import dev.millrace.analyses.FileAnalyses.FileAnalysis;
+import dev.millrace.base.IdSource;
+import dev.millrace.client.operation.EraseOperations.Group;
+import dev.millrace.client.operation.EraseOperations.Item;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.VersionId;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Versions;
+import dev.millrace.sharing.FileLinks;
+import dev.millrace.sharing.FileLinks.FileLink;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The actions that an erasure takes on the findings of a [Trace].
+///
+/// @param versions the versions to destroy
+/// @param locked the versions that would be destroyed if they weren't locked
+/// @param apart the versions that are kept because they are untraced or their group wasn't
+///   requested
+/// @param jobs the jobs to stop and redact. Their records are deleted if none of their results
+///   remain
+/// @param liveElsewhere the current versions of users' files outside the named scopes
+record ErasePlan(
+    List<TracedVersion> versions,
+    List<TracedVersion> locked,
+    List<TracedVersion> apart,
+    List<TracedJob> jobs,
+    List<FileAnalysis> analyses,
+    List<FileLink> links,
+    Set<VersionId> liveElsewhere) {
+  /// @param named the scopes whose links are revoked, whatever they point to
+  static ErasePlan of(
+      Catalog catalog,
+      Subject subject,
+      List<KeyScope> named,
+      Findings findings,
+      Group upTo,
+      long nowMillis) {
+    Map<Boolean, List<TracedVersion>> byWanted =
+        findings.existing().stream()
+            .collect(Collectors.partitioningBy(it -> it.lead().group().within(upTo)));
+    List<TracedVersion> wanted = byWanted.getOrDefault(true, List.of());
+    Predicate<TracedVersion> isLocked = it -> findings.lockOf(it).holds(nowMillis, false);
+    List<FileAnalysis> analyses =
+        new FileAnalyses(catalog)
+            .all()
+            .filter(one -> {
+              long millis = startMillis(catalog, one, nowMillis);
+              return isNamed(catalog, subject, one.result(), millis)
+                  || findings
+                      .job(one.job())
+                      .map(job -> job.whole().group().within(upTo))
+                      .orElseGet(() -> isNamed(catalog, subject, one.mainFile(), millis));
+            })
+            .toList();
+    Stream<FileLink> byName =
+        new FileLinks(catalog)
+            .within(named).stream()
+                .filter(link -> subject.names(link.scope(), link.createdMillis()));
+    return new ErasePlan(
+        wanted.stream().filter(isLocked.negate()).toList(),
+        wanted.stream().filter(isLocked).toList(),
+        byWanted.getOrDefault(false, List.of()),
+        findings.jobs().stream().filter(job -> job.closest().group().within(upTo)).toList(),
+        analyses,
+        Stream.concat(byName, linksTo(catalog, wanted)).distinct().toList(),
+        findings.existing().stream()
+            .filter(it -> !it.bucket().system() && !it.name().folder())
+            .filter(it ->
+                !named.isEmpty() && named.stream().noneMatch(scope -> scope.covers(it.name())))
+            .filter(it ->
+                new Versions(catalog)
+                    .current(it.name())
+                    .anyMatch(now -> now.version().equals(it.id())))
+            .map(TracedVersion::id)
+            .collect(Collectors.toSet()));
+  }
+
+  /// Returns whether a scope belongs to the erasure by name. In an earlier state of the catalog,
+  /// the name may belong to a file that was later moved away.
+  private static boolean isNamed(Catalog catalog, Subject subject, KeyScope scope, long millis) {
+    var versions = new Versions(catalog);
+    return subject.names(scope, millis)
+        && versions
+            .current(scope)
+            .limit(1)
+            .flatMap(file -> versions.find(file.in(scope.bucket())).stream())
+            .allMatch(file ->
+                subject.derivation(file).isPresent() || !subject.names(scope, file.storedMillis()));
+  }
+
+  /// Returns when an analysis started. Time-ordered ids stay in the future after a clock was ahead,
+  /// in which case the result's date is used instead of the job id's.
+  private static long startMillis(Catalog catalog, FileAnalysis analysis, long nowMillis) {
+    long millis = IdSource.millis(analysis.job().value());
+    return millis <= nowMillis
+        ? millis
+        : new Versions(catalog)
+            .current(analysis.result())
+            .limit(1)
+            .mapToLong(Listed::storedMillis)
+            .reduce(millis, Math::min);
+  }
+
+  /// Returns a plan that also destroys these locked versions.
+  ErasePlan including(List<TracedVersion> unlocked) {
+    List<TracedVersion> all = Stream.concat(versions.stream(), unlocked.stream()).toList();
+    return new ErasePlan(all, List.of(), apart, jobs, analyses, links, liveElsewhere);
+  }
+
+  /// Returns the links to these versions. A link to a name is included if the latest version of
+  /// that name is among them.
+  private static Stream<FileLink> linksTo(Catalog catalog, List<TracedVersion> versions) {
+    Set<VersionId> ids = versions.stream().map(TracedVersion::id).collect(Collectors.toSet());
+    return new FileLinks(catalog)
+            .to(
+                versions.stream()
+                    .map(TracedVersion::name)
+                    .filter(name -> !name.folder())
+                    .distinct()
+                    .toList())
+            .stream()
+            .filter(link ->
+                link.version()
+                    .or(() ->
+                        new Versions(catalog)
+                            .list(link.scope(), true, Optional.empty())
+                            .filter(it -> !it.deleteMarker())
+                            .map(Listed::version)
+                            .findFirst())
+                    .filter(ids::contains)
+                    .isPresent());
+  }
+
+  /// Lists everything that the plan destroys.
+  List<Item> items() {
+    List<Item> items = new ArrayList<>(items(versions));
+    jobs.forEach(job ->
+        items.add(
+            new Item(
+                "job",
+                job.id().toString(),
+                Optional.empty(),
+                0,
+                job.closest().group().listed(),
+                "it read "
+                    + job.closest().reason()
+                    + ", so it is stopped and its messages are deleted")));
+    analyses.forEach(one ->
+        items.add(item("analysis", one.result().toString(), "the analysis of " + one.mainFile())));
+    links.forEach(link -> items.add(item("link", link.id(), "a link to " + link.scope())));
+    return items;
+  }
+
+  List<Item> items(List<TracedVersion> some) {
+    return some.stream().filter(it -> !it.untraced()).map(this::item).toList();
+  }
+
+  private Item item(TracedVersion version) {
+    return new Item(
+        "version",
+        version.name().toString(),
+        Optional.of(version.id()),
+        version.content().sizeBytes(),
+        version.lead().group().listed(),
+        version.lead().reason(),
+        liveElsewhere.contains(version.id()));
+  }
+
+  static Item item(String kind, String name, String reason) {
+    return new Item(kind, name, Optional.empty(), 0, Group.OWN, reason);
+  }
+}

@@ -1,0 +1,200 @@
+package dev.millrace.erase;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.operation.EraseOperations.Item;
+import dev.millrace.content.erased.ErasedList;
+import dev.millrace.content.erased.Marks;
+import dev.millrace.files.FolderDeletions;
+import dev.millrace.files.uploads.UnfinishedUpload;
+import dev.millrace.model.JobId;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.Versions;
+import dev.millrace.wire.FeatureFormat;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Executes one stored [EraseOrder]. Before a version is destroyed, it is saved as a
+/// [TracedVersion] and added to the [ErasedList], both in the catalog and in the volumes. The
+/// erasure can therefore resume after a crash, and a restore can't undo it. Several processes may
+/// execute the same order concurrently. Not thread-safe.
+final class Eraser {
+  private static final Logger LOG = LoggerFactory.getLogger(Eraser.class);
+
+  /// Limits the size of one erasure, whose findings are held in memory.
+  static final int MAX_VERSIONS = 50_000;
+
+  /// Another round is needed only if the files were used during the previous round.
+  private static final int MAX_ROUNDS = 8;
+
+  /// The number of records that fit into one command even if they have the longest possible names.
+  private static final int COMMAND_RECORDS = 250;
+
+  /// The result of one search.
+  record Round(NamedFiles named, Trace trace, ErasePlan plan, List<UnfinishedUpload> uploads) {
+    List<Item> items() {
+      return Stream.concat(
+              plan.items().stream(),
+              uploads.stream()
+                  .map(
+                      it -> ErasePlan.item("upload", it.file().toString(), "an unfinished upload")))
+          .toList();
+    }
+  }
+
+  private final EraseParts parts;
+  private final EraseOrder order;
+  private final Records records;
+  private final Versions versions;
+  private final String keyPrefix;
+  private final Set<Item> destroyed = new LinkedHashSet<>();
+
+  Eraser(EraseParts parts, EraseOrder order) {
+    this.parts = parts;
+    this.order = order;
+    this.records = new Records(parts.catalog());
+    this.versions = new Versions(parts.catalog());
+    this.keyPrefix = Marks.name(order.target()) + "/";
+  }
+
+  /// Finds what remains to be erased, without changing anything.
+  Round search() {
+    List<TracedVersion> earlier =
+        records.stream(TracedVersion.KIND, keyPrefix).map(Row::value).toList();
+    var named =
+        new NamedFiles(
+            order,
+            new FormerNames(
+                parts.catalog(), order.target(), order::covers, order.storedUntilMillis()),
+            new RenamedAway(
+                parts,
+                order,
+                earlier.stream()
+                    .filter(it -> order.covers(it.name()))
+                    .collect(Collectors.toMap(TracedVersion::id, TracedVersion::lead))));
+    var trace =
+        new Trace(parts.catalog(), parts.keys(), Optional.of(parts.content()), named, MAX_VERSIONS);
+    earlier.stream().filter(it -> !order.excepts(it.name())).forEach(trace.findings()::add);
+    List<UnfinishedUpload> uploads =
+        UnfinishedUpload.within(parts.catalog(), order.target()).stream()
+            .filter(upload ->
+                versions
+                    .current(upload.parts())
+                    .anyMatch(part -> order.names(upload.file(), part.createdMillis())))
+            .toList();
+    for (UnfinishedUpload upload : uploads) {
+      versions
+          .list(upload.parts(), true, Optional.empty())
+          .forEach(part ->
+              trace
+                  .findings()
+                  .expect(
+                      part.version(),
+                      new Derivation(Closeness.OWN, "a part of an upload to " + upload.file())));
+    }
+    trace.run();
+    return new Round(
+        named,
+        trace,
+        ErasePlan.of(
+            parts.catalog(),
+            named,
+            List.of(order.target()),
+            trace.findings(),
+            order.upTo(),
+            parts.clock().earliestMillis()),
+        uploads);
+  }
+
+  /// Alternates between destroying and searching until nothing more is found, and then deletes the
+  /// order.
+  ///
+  /// @param id the id of the order's record
+  /// @param cancel stops a job's tasks. Otherwise they keep running, and the catalog merely rejects
+  ///   their results
+  /// @return the last search
+  Round finish(String id, Round first, Consumer<JobId> cancel) {
+    var destruction = new Destruction(parts.catalog(), parts.ids());
+    Map<JobId, TracedJob> jobs = new HashMap<>();
+    Round round = first;
+    for (int count = 0; count < MAX_ROUNDS; count++) {
+      remember(round);
+      for (TracedJob job : round.plan().jobs()) {
+        if (jobs.put(job.id(), job) == null) {
+          cancel.accept(job.id());
+        }
+      }
+      round.uploads().forEach(upload -> upload.abort().run());
+      destruction.run(round.plan());
+      destroyed.addAll(round.items());
+      round = search();
+      if (round.plan().versions().isEmpty()
+          && round.plan().jobs().stream().map(TracedJob::id).allMatch(jobs::containsKey)) {
+        round.plan().items(round.plan().locked()).forEach(destroyed::remove);
+        destruction.forget(List.copyOf(jobs.values()));
+        destruction.removeLoneMarkers(order.target());
+        end(id, round);
+        return round;
+      }
+    }
+    throw new MillraceException(
+        ErrorCode.BUSY,
+        Text.printable(order.target().toString())
+            + ": new copies or results keep appearing, so the erasure hasn't finished: stop whatever is creating them, then run the command again");
+  }
+
+  List<Item> destroyed() {
+    return List.copyOf(destroyed);
+  }
+
+  private void remember(Round round) {
+    store(round);
+    // A former name may already have a later mark.
+    ErasureMarks.of(parts, round).since(ErasedList.read(parts.catalog())).addTo(parts.catalog());
+    parts.listFile().update();
+  }
+
+  private void store(Round round) {
+    List<TracedVersion> found = round.trace().findings().existing();
+    boolean all =
+        found.stream().noneMatch(TracedVersion::untraced)
+            || records.inForce(FeatureFormat.RELEASE_05);
+    change(
+        found.stream()
+            .filter(it -> all || !it.untraced())
+            .map(it -> TracedVersion.KIND.put(keyPrefix + it.id(), it)));
+  }
+
+  private void end(String id, Round last) {
+    store(last);
+    new FolderDeletions(parts.catalog()).forget(order.target());
+    Set<KeyScope> names = new HashSet<>(Set.of(order.target()));
+    records.stream(TracedVersion.KIND, keyPrefix).forEach(row -> names.add(row.value().name()));
+    new NameRemoval(parts.catalog(), parts.ids()).run(names);
+    change(
+        records.stream(TracedVersion.KIND, keyPrefix)
+            .filter(row -> versions.find(row.value().ref()).isEmpty())
+            .map(row -> TracedVersion.KIND.delete(row.key())));
+    records.change(EraseOrder.KIND.delete(id));
+    LOG.info("event=erasure-ended id={} destroyed={}", id, destroyed.size());
+  }
+
+  private void change(Stream<RecordChange> changes) {
+    changes.gather(Gatherers.windowFixed(COMMAND_RECORDS)).forEach(records::change);
+  }
+}

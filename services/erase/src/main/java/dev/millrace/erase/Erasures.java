@@ -1,0 +1,307 @@
+package dev.millrace.erase;
+
+import static dev.millrace.records.Versions.unlessMissing;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.base.Waits;
+import dev.millrace.client.Jobs;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.EraseOperations;
+import dev.millrace.client.operation.EraseOperations.Answer;
+import dev.millrace.client.operation.EraseOperations.Erase;
+import dev.millrace.client.operation.EraseOperations.Erasure;
+import dev.millrace.client.operation.EraseOperations.Item;
+import dev.millrace.client.operation.EraseOperations.Remain;
+import dev.millrace.content.SharedReads;
+import dev.millrace.content.erased.ErasedList;
+import dev.millrace.files.move.Moves;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.FormerName;
+import dev.millrace.model.task.LogRequest;
+import dev.millrace.monitoring.backup.BackupRemains;
+import dev.millrace.records.Handlers;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.Versions;
+import dev.millrace.records.audit.Audit;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Implements [EraseOperations]. A search can take longer than a request, so each erasure runs on
+/// its own thread while the caller polls with a ticket. Thread-safe. See decision 90.
+public final class Erasures implements AutoCloseable {
+  private static final Duration STOPPING_POLL = Duration.ofMillis(100);
+
+  /// A cancelled job's runs have five seconds to exit. This number of polls covers twice that time.
+  private static final int STOPPING_POLLS = 100;
+
+  private static final Duration ANSWER_WITHIN = Duration.ofSeconds(3);
+
+  /// Each running erasure holds its findings in memory.
+  private static final int MAX_RUNNING = 2;
+
+  /// Beyond this many tickets, finished erasures that no caller has fetched are dropped.
+  private static final int MAX_TICKETS = 8;
+
+  /// How long to wait for caches to be cleared. The leader tells the nodes every five seconds which
+  /// parts to cache.
+  private static final int CACHE_WAIT_SECONDS = 15;
+
+  private final EraseParts parts;
+  private final Audit audit;
+  private final Supplier<Jobs> jobs;
+  private final SharedReads shared;
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final Semaphore running = new Semaphore(MAX_RUNNING, true);
+  private final Map<String, Future<Erasure>> byTicket = new ConcurrentHashMap<>();
+
+  /// @param jobs gives access to all jobs, without permission checks
+  public Erasures(EraseParts parts, Audit audit, Supplier<Jobs> jobs, SharedReads shared) {
+    this.parts = parts;
+    this.audit = audit;
+    this.jobs = jobs;
+    this.shared = shared;
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(EraseOrder.KIND, TracedVersion.KIND);
+  }
+
+  /// Returns whether any erasure has started but not finished.
+  public static boolean anyPending(Records records) {
+    return records.any(EraseOrder.KIND, "");
+  }
+
+  public void addTo(Handlers handlers) {
+    handlers.add(EraseOperations.ERASE, this::answer);
+  }
+
+  private Answer answer(Caller caller, Erase request) {
+    String ticket = request.ticket().orElseGet(() -> start(caller, request));
+    Future<Erasure> work = byTicket.get(ticket);
+    if (work == null) {
+      throw new MillraceException(
+          ErrorCode.NO_SUCH_RECORD,
+          "erase: the gateway that began it has stopped: run the command again to see what is left");
+    }
+    try {
+      Erasure erasure = work.get(ANSWER_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
+      byTicket.remove(ticket);
+      return new Answer(ticket, Optional.of(erasure));
+    } catch (TimeoutException _) {
+      return new Answer(ticket, Optional.empty());
+    } catch (ExecutionException e) {
+      byTicket.remove(ticket);
+      throw e.getCause() instanceof RuntimeException failure
+          ? failure
+          : new IllegalStateException("bug: erasure " + ticket, e);
+    } catch (InterruptedException e) {
+      throw Waits.interrupted("erase: interrupted: run the command again", e);
+    }
+  }
+
+  private String start(Caller caller, Erase request) {
+    if (request.target().bucket().equals(BucketName.CATALOG)) {
+      throw MillraceException.invalid(
+          "bucket '.catalog': Millrace needs it to restore the catalog: choose one of your own files");
+    }
+    if (byTicket.size() >= MAX_TICKETS && !byTicket.values().removeIf(Future::isDone)) {
+      throw new MillraceException(ErrorCode.BUSY, "erase: too many at once: try again later");
+    }
+    String ticket = parts.ids().timeOrdered().toString();
+    byTicket.put(
+        ticket,
+        threads.submit(() -> {
+          running.acquire();
+          try {
+            return erase(ticket, caller, request);
+          } finally {
+            running.release();
+          }
+        }));
+    return ticket;
+  }
+
+  private Erasure erase(String id, Caller caller, Erase request) {
+    KeyScope target = request.target();
+    requireNoMove(target);
+    // The catalog's time can be ahead of this clock.
+    OptionalLong newestMillis =
+        new Versions(parts.catalog())
+            .list(target, true, Optional.empty())
+            .mapToLong(Listed::storedMillis)
+            .max();
+    long nowMillis =
+        FormerName.arriving(parts.catalog()::query, target)
+            .mapToLong(FormerName::timeMillis)
+            .reduce(Math.max(parts.clock().latestMillis(), newestMillis.orElse(0)), Math::max);
+    long untilMillis = Math.min(nowMillis, request.storedUntilMillis().orElse(nowMillis));
+    var order = new EraseOrder(target, request.upTo(), request.except(), untilMillis);
+    var eraser = new Eraser(parts, order);
+    Eraser.Round round = eraser.search();
+    List<Item> items = round.items();
+    if (newestMillis.isEmpty()
+        && items.isEmpty()
+        && round.trace().findings().existing().isEmpty()
+        && !reachesBackups(order)) {
+      throw nothingThere(target);
+    }
+    var sources = new OtherSources(parts.catalog(), round);
+    boolean backedUp = !BackupRemains.of(parts.catalog(), nowMillis).isEmpty();
+    List<Item> elsewhere =
+        Stream.concat(sources.inputs(), backedUp ? sources.mixedInSnapshots() : Stream.empty())
+            .toList();
+    List<TracedVersion> cached = cached(round.plan().versions());
+    List<Remain> untraced = UntracedResults.find(parts.catalog(), round.trace());
+    List<Remain> remains = new ArrayList<>(untraced);
+    if (!request.dryRun()) {
+      String subject =
+          "%s groups=%s versions=%s"
+              .formatted(
+                  target,
+                  order.upTo().name().toLowerCase(Locale.ROOT),
+                  round.plan().versions().size());
+      var records = new Records(parts.catalog());
+      records.change(
+          List.of(EraseOrder.KIND.put(id, order), audit.entry(caller, "erase", subject)));
+      round = eraser.finish(id, round, this::cancel);
+      items = eraser.destroyed();
+      stillCached(cached)
+          .forEach(it ->
+              remains.add(
+                  new Remain(
+                      "cache",
+                      "encrypted parts of %s in the caches of nodes, until the leading master answers"
+                          .formatted(it.name()),
+                      Optional.empty())));
+    }
+    remains.addAll(Remains.of(parts, round));
+    Findings left = round.trace().findings();
+    return new Erasure(
+        target.toString(),
+        request.dryRun(),
+        untilMillis,
+        Stream.concat(
+                items.stream(),
+                cached.stream()
+                    .map(it ->
+                        ErasePlan.item(
+                            "cache",
+                            it.name().toString(),
+                            "parts that nodes have cached for a link")))
+            .toList(),
+        Stream.concat(round.plan().items(round.plan().apart()).stream(), elsewhere.stream())
+            .toList(),
+        remains,
+        !request.dryRun()
+            && left.existing().isEmpty()
+            && left.sparedNames().isEmpty()
+            && elsewhere.isEmpty()
+            && untraced.isEmpty());
+  }
+
+  /// Fails if a move involves the target, because a folder that is being moved has files under both
+  /// names. Other moves wait for the erasure.
+  private void requireNoMove(KeyScope target) {
+    if (Moves.pending(new Records(parts.catalog())).stream()
+        .flatMap(rename -> Stream.of(rename.from(), rename.to()))
+        .anyMatch(name -> name.covers(target) || target.covers(name))) {
+      throw new MillraceException(
+          ErrorCode.BUSY,
+          Text.printable(target.toString())
+              + ": a move is in progress there: try again when it has finished");
+    }
+  }
+
+  /// Returns whether an order should still be applied to backups although the store has nothing
+  /// left to erase.
+  private boolean reachesBackups(EraseOrder order) {
+    return switch (order.upTo()) {
+      case OWN -> false;
+      case MIXED -> ErasedList.read(parts.catalog()).coversName(order.target(), 0);
+      case POSSIBLE -> true;
+    };
+  }
+
+  private MillraceException nothingThere(KeyScope target) {
+    String why =
+        FormerName.leaving(parts.catalog()::query, target)
+            .max(Comparator.comparingLong(FormerName::sequence))
+            .map(move ->
+                ", and %s was moved to %s: erase a moved file by its current name"
+                    .formatted(
+                        Text.printable(move.from().toString()),
+                        Text.printable(move.to().toString())))
+            .orElse(
+                ", or known to come from it: check it, end a folder with '/', or add --all to erase the name from backups");
+    return new MillraceException(
+        ErrorCode.NO_SUCH_KEY,
+        Text.printable(target.toString()) + ": nothing is stored under this name" + why);
+  }
+
+  /// Cancels a job and waits for its runs to stop. They store their logs after stopping, and the
+  /// next search must find those logs.
+  private void cancel(JobId id) {
+    var _ =
+        unlessMissing(() -> {
+          Job job = parts.catalog().query(new CatalogQuery.GetJob(id));
+          if (!job.state().ended()) {
+            var _ = jobs.get().cancel(id);
+            job = parts.catalog().query(new CatalogQuery.GetJob(id));
+          }
+          if (job.mayHaveStoppingRuns(parts.clock().currentMillis())) {
+            awaitRuns(id);
+          }
+          return job;
+        });
+  }
+
+  private void awaitRuns(JobId id) {
+    var anyLog = new LogRequest(1, Map.of());
+    for (int i = 0; i < STOPPING_POLLS && !jobs.get().running(id, anyLog).isEmpty(); i++) {
+      // house: no event says that the last run of a cancelled job has exited
+      Waits.pause("the end of a cancelled job's runs", STOPPING_POLL);
+    }
+  }
+
+  private List<TracedVersion> cached(List<TracedVersion> versions) {
+    return versions.stream().filter(it -> !shared.spread(it.ref()).cached().isEmpty()).toList();
+  }
+
+  private List<TracedVersion> stillCached(List<TracedVersion> destroyed) {
+    for (int second = 0; second < CACHE_WAIT_SECONDS && !cached(destroyed).isEmpty(); second++) {
+      Waits.pause("erase", Duration.ofSeconds(1));
+    }
+    return cached(destroyed);
+  }
+
+  /// Stops the running erasures. [PendingErasures] finishes them later.
+  @Override
+  public void close() {
+    threads.shutdownNow();
+    threads.close();
+  }
+}

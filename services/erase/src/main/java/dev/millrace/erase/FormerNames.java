@@ -1,0 +1,221 @@
+package dev.millrace.erase;
+
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.FormerName;
+import dev.millrace.net.Catalog;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Works out which versions belong to the target of an erasure when files have been moved. A path
+/// alone can't decide this, because several files may have used it in turn. This class follows
+/// version IDs through the catalog's [FormerName] records, so it works even if the versions no
+/// longer exist. Not thread-safe.
+///
+/// For example, `ann/` is erased after these moves, each of which took a file's whole history:
+///
+/// ```
+/// v1  inbox/scan → ann/scan
+/// v2  inbox/scan → bob/scan   (a later file that reused the path)
+/// v3  ann/note   → bob/note
+/// ```
+///
+/// Only v1 belongs to the target ([#own]), and `inbox/scan` counts as its former name up to the
+/// time of the first move. The other two are [#foreign]: v2 merely used the same path, and v3 was
+/// moved out. A version that is moved into `ann/` after the cutoff time is foreign too.
+final class FormerNames {
+  /// A move that brought some versions closer to the target.
+  ///
+  /// @param whole whether the file's whole history continued to the target. `mv` moves only one
+  ///   version
+  private record Hop(FormerName move, Set<VersionId> ids, boolean whole) {}
+
+  private final Catalog catalog;
+  private final Set<Hop> hops = new HashSet<>();
+
+  /// The versions that were moved to the target, or within it, and are not foreign.
+  private final Set<VersionId> own = new HashSet<>();
+
+  /// Versions that must not be erased: they were moved out of the target or one of its former
+  /// paths, or moved in after the cutoff.
+  private final Set<VersionId> foreign = new HashSet<>();
+
+  /// The source versions of `mv` commands that renamed a file from inside the target to outside it.
+  private final Set<VersionId> renamedAway = new HashSet<>();
+
+  /// Maps each name in the target to the last time that a foreign file was moved away from it.
+  private final Map<KeyScope, Long> vacatedMillis = new HashMap<>();
+
+  /// Maps each former name of a file in the target to the last time that the file's history was
+  /// moved away from it.
+  private final Map<KeyScope, Long> formerMillis = new HashMap<>();
+
+  private final Set<KeyScope> lateNames = new HashSet<>();
+
+  /// @param inside tests whether a name is in the target and not excluded
+  /// @param untilMillis the cutoff time. Anything moved into the target later doesn't belong to it
+  FormerNames(Catalog catalog, KeyScope target, Predicate<KeyScope> inside, long untilMillis) {
+    this.catalog = catalog;
+    List<FormerName> moves = touching(target);
+    for (FormerName move : moves) {
+      boolean late = move.timeMillis() > untilMillis && !inside.test(move.from());
+      if (!inside.test(move.to()) || late) {
+        foreign.addAll(brought(move));
+      } else if (!inside.test(move.from())) {
+        brought(move).forEach(foreign::remove);
+      }
+      if (late) {
+        lateNames.add(move.to());
+      }
+    }
+    for (FormerName move : moves) {
+      Set<VersionId> ids = new HashSet<>(brought(move));
+      if (ids.removeIf(foreign::contains) && inside.test(move.from())) {
+        vacatedMillis.put(move.from(), move.timeMillis());
+        move.copy().ifPresent(_ -> renamedAway.addAll(move.versions()));
+      }
+      if (!ids.isEmpty() && inside.test(move.to()) && move.timeMillis() <= untilMillis) {
+        followBack(new Hop(move, ids, true));
+      }
+    }
+    formerMillis.keySet().removeIf(target::covers);
+    formerMillis.keySet().stream()
+        .flatMap(name -> touching(name).stream().filter(it -> it.whole() || it.from().equals(name)))
+        .flatMap(move -> move.versions().stream())
+        .filter(id -> !own.contains(id))
+        .forEach(foreign::add);
+  }
+
+  /// Returns the moves from and to a scope, oldest first.
+  private List<FormerName> touching(KeyScope scope) {
+    return Stream.concat(
+            FormerName.leaving(catalog::query, scope), FormerName.arriving(catalog::query, scope))
+        .distinct()
+        .sorted(Comparator.comparingLong(FormerName::sequence))
+        .toList();
+  }
+
+  /// Returns the versions that a move placed under the new name.
+  static List<VersionId> brought(FormerName move) {
+    return move.copy().map(List::of).orElse(move.versions());
+  }
+
+  private void followBack(Hop last) {
+    Deque<Hop> open = new ArrayDeque<>(List.of(last));
+    while (!open.isEmpty()) {
+      Hop hop = open.pop();
+      FormerName move = hop.move;
+      if (!hops.add(hop)) {
+        continue;
+      }
+      boolean whole = hop.whole && move.whole();
+      if (whole) {
+        move.versions().stream().filter(id -> !foreign.contains(id)).forEach(own::add);
+        formerMillis.merge(move.from(), move.timeMillis(), Math::max);
+      }
+      Set<VersionId> before = whole || !move.whole() ? Set.copyOf(move.versions()) : hop.ids;
+      earlier(catalog, move.from(), move.sequence())
+          .forEach(it -> {
+            Set<VersionId> ids = new HashSet<>(brought(it));
+            ids.retainAll(before);
+            if (!ids.isEmpty()) {
+              open.push(new Hop(it, ids, whole));
+            }
+          });
+    }
+  }
+
+  private static Stream<FormerName> earlier(Catalog catalog, KeyScope name, long sequence) {
+    return FormerName.arriving(catalog::query, name)
+        .filter(it -> it.to().equals(name) && it.sequence() < sequence);
+  }
+
+  /// Returns the name under which a version was originally stored, given any name that it has had.
+  static KeyScope first(Catalog catalog, KeyScope name, VersionId id) {
+    return upTo(catalog, name, id).getLast();
+  }
+
+  /// Returns the given name of a version followed by its earlier names, newest first.
+  static List<KeyScope> upTo(Catalog catalog, KeyScope name, VersionId id) {
+    List<KeyScope> names = new ArrayList<>(List.of(name));
+    for (long sequence = Long.MAX_VALUE; ; ) {
+      Optional<FormerName> move =
+          earlier(catalog, names.getLast(), sequence)
+              .filter(it -> it.whole() && it.versions().contains(id))
+              .reduce((_, later) -> later);
+      if (move.isEmpty()) {
+        return names;
+      }
+      names.add(move.get().from());
+      sequence = move.get().sequence();
+    }
+  }
+
+  /// Returns the current name of the file that had the given name at the given time.
+  static KeyScope present(Catalog catalog, KeyScope name, long millis) {
+    return FormerName.leaving(catalog::query, name)
+        .filter(move -> move.whole() && move.timeMillis() >= millis)
+        .findFirst()
+        .map(move -> present(catalog, move))
+        .orElse(name);
+  }
+
+  /// Returns the current name of the file that a move placed.
+  static KeyScope present(Catalog catalog, FormerName move) {
+    var key = new ObjectKey(move.to().path());
+    var newest = new ObjectRef(move.to().bucket(), key, Optional.of(brought(move).getFirst()));
+    ObjectRef last = FormerName.present(catalog::query, newest);
+    return KeyScope.of(last.bucket(), last.key());
+  }
+
+  /// The moves that have brought files to the target, newest first.
+  List<FormerName> moves() {
+    List<FormerName> moves = new ArrayList<>(hops.stream().map(Hop::move).distinct().toList());
+    moves.sort(Comparator.comparingLong(FormerName::sequence).reversed());
+    return moves;
+  }
+
+  Set<VersionId> own() {
+    return own;
+  }
+
+  Set<VersionId> foreign() {
+    return foreign;
+  }
+
+  Set<VersionId> renamedAway() {
+    return renamedAway;
+  }
+
+  /// Maps each former name to the time until which it belonged to a file that is now in the target.
+  Map<KeyScope, Long> formerNames() {
+    return formerMillis;
+  }
+
+  /// Returns whether the file that had a name at the given time may since have been moved into or
+  /// out of the target.
+  boolean movedSince(KeyScope name, long millis) {
+    return Stream.of(vacatedMillis, formerMillis)
+        .anyMatch(times -> times.getOrDefault(name, Long.MIN_VALUE) >= millis);
+  }
+
+  boolean anyMovedAway() {
+    return !vacatedMillis.isEmpty();
+  }
+
+  boolean arrivedLate(KeyScope name) {
+    return lateNames.contains(name);
+  }
+}

@@ -1,0 +1,216 @@
+package dev.millrace.erase;
+
+import static dev.millrace.records.Versions.unlessMissing;
+
+import dev.millrace.base.Limits;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ContentTag;
+import dev.millrace.model.EachNames;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.ProgramFiles;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.FormerName;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.model.catalog.SourceRecords;
+import dev.millrace.model.catalog.SourceRecords.Source;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Versions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Makes one pass over all jobs, and adds those that read a traced version to the findings.
+record JobTrace(Catalog catalog, Subject subject, Findings findings, Evidence evidence) {
+  /// Visits the jobs oldest first, so that one pass follows a chain of any length.
+  void run() {
+    List<JobId> ids =
+        Page.<Job>stream(last ->
+                catalog.query(new CatalogQuery.ListJobs(last.map(Job::id), Limits.PAGE_ENTRIES)))
+            .map(Job::id)
+            .toList();
+    Set<String> names =
+        findings.existing().stream()
+            .filter(it -> subject.names(it.name(), it.createdMillis()))
+            .map(it -> KeyPaths.name(it.key().value()))
+            .collect(Collectors.toSet());
+    Set<ContentTag> unscanned = new HashSet<>();
+    for (JobId id : ids.reversed()) {
+      unlessMissing(() -> catalog.query(new CatalogQuery.GetJob(id)))
+          .flatMap(job -> new Inputs(job, names, unscanned).trace())
+          .ifPresent(findings::add);
+    }
+  }
+
+  /// Traces the inputs of one job.
+  private final class Inputs {
+    private final Job job;
+    private final Set<String> names;
+    private final Set<ContentTag> unscanned;
+
+    /// The source records of the job's inputs. A job from before format 9 has none for inputs that
+    /// were already deleted at the upgrade.
+    private final Map<VersionId, Source> sources = new HashMap<>();
+
+    /// The table of a `--rows` job, which is traced in place of the individual inputs.
+    private Optional<ObjectRef> table = Optional.empty();
+
+    /// @param names the base names of the files being erased
+    /// @param unscanned the contents that no version scan has looked for yet
+    Inputs(Job job, Set<String> names, Set<ContentTag> unscanned) {
+      this.unscanned = unscanned;
+      this.job = job;
+      this.names = names;
+      CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_JOB, job.id() + "/")
+          .forEach(record -> {
+            table = table.or(() -> SourceRecords.table(record));
+            SourceRecords.decode(record.value())
+                .forEach(source -> sources.put(source.version(), source));
+          });
+      // The API allows a row's input to be a real file, and a recorded table must not hide such a
+      // file.
+      if (!job.spec().inputs().stream().allMatch(it -> ProgramFiles.isRow(it.bucket(), it.key()))) {
+        table = Optional.empty();
+      }
+    }
+
+    Optional<TracedJob> trace() {
+      return job.reusedFrom().isEmpty()
+          ? ofInputs()
+          : findings
+              .job(job.reusedFrom().get())
+              .map(origin -> origin.reusedBy(job))
+              .or(() -> table.flatMap(_ -> ofInputs()));
+    }
+
+    private Optional<TracedJob> ofInputs() {
+      JobSpec spec = job.spec();
+      List<Optional<Derivation>> inputs =
+          table.isPresent()
+              ? List.of(derivation(table.get()))
+              : spec.inputs().stream().map(this::derivation).toList();
+      List<Optional<Derivation>> further = new ArrayList<>();
+      for (ObjectRef ref : SourceRecords.furtherFiles(spec.program())) {
+        Optional<Derivation> derivation = derivation(ref);
+        // A shipped script or an environment isn't data, so it doesn't make the result mixed.
+        boolean software =
+            ref.bucket().equals(BucketName.PROGRAMS)
+                || spec.program().runsScript()
+                || spec.program().settings().environmentArchive().equals(Optional.of(ref));
+        if (derivation.isPresent() || !software) {
+          further.add(derivation);
+        }
+      }
+      List<Optional<Derivation>> all = Stream.concat(inputs.stream(), further.stream()).toList();
+      return Derivation.ofAll(all)
+          .map(whole -> {
+            Map<Integer, Derivation> byMark =
+                spec.program().settings().each()
+                        && table.isEmpty()
+                        && whole.group() != Closeness.OWN
+                    ? outputs(inputs, further)
+                    : Map.of();
+            Map<String, Derivation> byPath = new HashMap<>();
+            byMark.forEach(
+                (i, it) -> byPath.put(EachNames.output(spec.program(), spec.labels().get(i)), it));
+            return new TracedJob(
+                job.id(),
+                spec.outputKey(),
+                all.stream().flatMap(Optional::stream).reduce(Derivation::closer).orElseThrow(),
+                whole,
+                byPath,
+                byMark);
+          });
+    }
+
+    private Map<Integer, Derivation> outputs(
+        List<Optional<Derivation>> inputs, List<Optional<Derivation>> further) {
+      Map<Integer, Derivation> outputs = new HashMap<>();
+      int groupSize = job.spec().program().settings().companions().groupSize();
+      for (int i = 0; i < inputs.size(); i += groupSize) {
+        int mark = i;
+        Derivation.ofAll(
+                Stream.concat(inputs.subList(i, i + groupSize).stream(), further.stream()).toList())
+            .ifPresent(derivation -> outputs.put(mark, derivation));
+      }
+      return outputs;
+    }
+
+    /// Returns the derivation of one input, with the input's name as the reason.
+    private Optional<Derivation> derivation(ObjectRef input) {
+      VersionId id = input.version().orElse(VersionId.NULL);
+      KeyScope name = KeyScope.of(input.bucket(), input.key());
+      Optional<Source> source = Optional.ofNullable(sources.get(id));
+      if (source.filter(Source::isLocal).isPresent()) {
+        return evidence.asLocal(source.get());
+      }
+      if (findings.isSpared(id)) {
+        return Optional.empty();
+      }
+      Optional<Closeness> named = subject.ofEarlier(id, name, job.createdMillis());
+      if (named.equals(Optional.of(Closeness.OWN))
+          && source.isPresent()
+          && mayBeRenamed(source.get(), name)) {
+        named = Optional.of(Closeness.POSSIBLE);
+      }
+      Supplier<String> key = () -> FormerNames.first(catalog, name, id).path();
+      Optional<TracedJob> writer = findings.writerOf(id);
+      return Derivation.closest(
+              named.map(group -> new Derivation(group, "")),
+              findings.derivation(id),
+              source.isPresent()
+                  ? evidence.proven(source.get(), key)
+                  : writer.flatMap(it -> it.ofResult(id, Optional.empty(), key)),
+              writer.isPresent() || findings.has(id) ? Optional.empty() : ofGone(input, source))
+          .map(derivation -> derivation.because(name.toString()));
+    }
+
+    /// Returns whether a named input no longer exists and its content may now belong to another
+    /// file. An S3 rename in an unversioned bucket leaves no other evidence.
+    private boolean mayBeRenamed(Source source, KeyScope name) {
+      if (findings.expectContent(source, Subject.NAMED.because("a former version of " + name))) {
+        unscanned.add(source.content());
+      }
+      return !findings.has(source.version())
+          && (unscanned.contains(source.content()) || findings.hasTwin(source));
+    }
+
+    /// Traces an input that no longer exists, and that the version scan therefore can't have seen.
+    private Optional<Derivation> ofGone(ObjectRef input, Optional<Source> source) {
+      if (source.isEmpty()) {
+        return byName(input);
+      }
+      Optional<Derivation> suspected =
+          source
+              .filter(it -> Evidence.isLocalCopy(input.bucket(), it))
+              .flatMap(evidence::asLocal)
+              .or(() -> evidence.suspected(source.get()));
+      return suspected.isPresent() && isGone(input) ? suspected : Optional.empty();
+    }
+
+    /// Traces an expired local input by its name, because release 0.2 recorded only its path.
+    private Optional<Derivation> byName(ObjectRef input) {
+      return input.bucket().equals(BucketName.INPUTS)
+              && names.contains(KeyPaths.name(input.key().value()))
+              && isGone(input)
+          ? Optional.of(new Derivation(Closeness.POSSIBLE, ""))
+          : Optional.empty();
+    }
+
+    private boolean isGone(ObjectRef input) {
+      return new Versions(catalog).find(FormerName.present(catalog::query, input)).isEmpty();
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package dev.millrace.erase;
+
+import dev.millrace.base.IdSource;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.FormerName;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Records;
+import dev.millrace.records.Versions;
+import dev.millrace.records.feed.Feed;
+import dev.millrace.rules.RuleRecords;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Gatherers;
+
+/// Removes the names of erased files from move records, change feeds and rule records. Thread-safe.
+record NameRemoval(Catalog catalog, IdSource ids) {
+  /// The number of moves that fit into one command even if they have the longest possible names.
+  private static final int COMMAND_MOVES = 100;
+
+  /// Removes the names within the scopes that have no versions left.
+  void run(Set<KeyScope> scopes) {
+    var versions = new Versions(catalog);
+    forgetMoves(scopes);
+    for (BucketName bucket : scopes.stream().map(KeyScope::bucket).distinct().toList()) {
+      Predicate<ObjectKey> gone =
+          key ->
+              KeyScope.of(bucket, key).withAncestors().stream().anyMatch(scopes::contains)
+                  && versions.history(bucket, key).isEmpty();
+      new Feed(catalog, bucket).erase(entry -> gone.test(entry.key()));
+      new RuleRecords(new Records(catalog)).forget(bucket, gone, ids);
+    }
+  }
+
+  /// Deletes move records, oldest first, so that the remaining ones can still be found after a
+  /// crash.
+  private void forgetMoves(Set<KeyScope> scopes) {
+    scopes.stream()
+        .filter(scope -> scope.withAncestors().stream().skip(1).noneMatch(scopes::contains))
+        .flatMap(scope ->
+            new FormerNames(catalog, scope, scope::covers, Long.MAX_VALUE).moves().stream())
+        .filter(this::isGone)
+        .distinct()
+        .sorted(Comparator.comparingLong(FormerName::sequence))
+        .gather(Gatherers.windowFixed(COMMAND_MOVES))
+        .forEach(moves ->
+            new Records(catalog)
+                .change(moves.stream().flatMap(it -> it.deletion().stream()).toList()));
+  }
+
+  private boolean isGone(FormerName move) {
+    List<VersionId> ids = FormerNames.brought(move);
+    return new Versions(catalog)
+        .list(FormerNames.present(catalog, move), true, Optional.empty())
+        .noneMatch(it -> !it.deleteMarker() && ids.contains(it.version()));
+  }
+}

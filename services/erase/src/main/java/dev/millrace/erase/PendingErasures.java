@@ -1,0 +1,48 @@
+package dev.millrace.erase;
+
+import dev.millrace.net.duty.DutyRun;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Finishes erasures whose process has stopped, and keeps the list of erased files in the volumes
+/// up to date. One thread must call [#step] regularly. A step with no work parses no JSON.
+public final class PendingErasures {
+  /// How long to leave an erasure to the gateway that started it.
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private final EraseParts parts;
+
+  /// The time at which to take over each order. Orders found in the first step are taken over
+  /// immediately.
+  private final Map<String, Long> dueNanos = new HashMap<>();
+
+  private boolean first = true;
+
+  public PendingErasures(EraseParts parts) {
+    this.parts = parts;
+  }
+
+  public void step() {
+    long now = parts.clock().nanoTime();
+    long later = now + TIMEOUT.toNanos();
+    List<Row<EraseOrder>> orders = new Records(parts.catalog()).all(EraseOrder.KIND, "");
+    dueNanos.keySet().retainAll(orders.stream().map(Row::key).toList());
+    orders.forEach(order -> dueNanos.putIfAbsent(order.key(), first ? now : later));
+    first = false;
+    if (orders.isEmpty()) {
+      DutyRun.idleUntilCatalogChanges();
+    }
+    parts.listFile().update();
+    for (Row<EraseOrder> order : orders) {
+      if (dueNanos.getOrDefault(order.key(), now) - now <= 0) {
+        dueNanos.put(order.key(), later);
+        var eraser = new Eraser(parts, order.value());
+        var _ = eraser.finish(order.key(), eraser.search(), _ -> {});
+      }
+    }
+  }
+}

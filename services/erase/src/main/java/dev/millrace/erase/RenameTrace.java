@@ -1,0 +1,168 @@
+package dev.millrace.erase;
+
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.FormerName;
+import dev.millrace.records.Versions;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Finds the rest of an erased file's history when a rename moved only its current version. Such a
+/// rename leaves earlier versions under the old name, and later ones are stored under the new name.
+/// The catalog records renames by `mv` and the mount; renames by S3 clients and by release 0.3 have
+/// to be inferred. Not thread-safe.
+///
+/// For example, `draft` has versions v1 and v2. An S3 client copies v2 to `final` and deletes
+/// `draft` five seconds later. When `final` is erased, this counts as a rename, because the source
+/// was deleted within a minute of the copy. So v1 belongs to the erased file too. If a copy of v1
+/// is the current version of another file, however, v1 is only listed as a possible match. The
+/// search stops at a delete marker, beyond which the name belonged to a different file.
+final class RenameTrace {
+  /// A copy is a rename when its source is deleted within this time.
+  private static final long RENAME_MILLIS = 60_000;
+
+  private final Versions versions;
+  private final Subject subject;
+  private final Findings findings;
+
+  /// The versions that the named files had under other names.
+  private final Set<VersionId> renamed = new HashSet<>();
+
+  /// The earlier versions found by the last run.
+  private final Set<VersionId> earlier = new HashSet<>();
+
+  RenameTrace(Versions versions, Subject subject, Findings findings) {
+    this.versions = versions;
+    this.subject = subject;
+    this.findings = findings;
+  }
+
+  /// Guesses whether a copy was a rename, from the times of the source version, the copy and the
+  /// source's delete marker.
+  static boolean isRename(long sourceMillis, long copyMillis, long markerMillis) {
+    return sourceMillis <= copyMillis
+        && copyMillis <= markerMillis
+        && markerMillis - copyMillis <= RENAME_MILLIS;
+  }
+
+  void run() {
+    Collection<List<TracedVersion>> groups =
+        findings.existing().stream()
+            .collect(Collectors.groupingBy(TracedVersion::storage))
+            .values();
+    groups.forEach(this::confirmEarlier);
+    Map<VersionId, TracedVersion> existing =
+        findings.existing().stream().collect(Collectors.toMap(TracedVersion::id, it -> it));
+    subject.moves().stream().filter(move -> !move.whole()).forEach(it -> follow(it, existing));
+    int before;
+    do {
+      before = renamed.size();
+      groups.stream()
+          .filter(copies -> copies.size() > 1 && copies.stream().anyMatch(this::isOfFile))
+          .forEach(copies -> copies.forEach(source -> follow(source, copies)));
+    } while (renamed.size() > before);
+    groups.forEach(this::confirmEarlier);
+  }
+
+  /// Follows a recorded rename. If the copy no longer exists, its source is treated like an earlier
+  /// version, because it may have become another file.
+  private void follow(FormerName move, Map<VersionId, TracedVersion> existing) {
+    VersionId copy = move.copy().orElseThrow();
+    VersionId source = move.versions().getFirst();
+    String reason = "under the former name of " + move.to();
+    Optional<Derivation> derivation = findings.derivation(copy);
+    if (derivation.isPresent()) {
+      findings.expect(source, derivation.get().because("a version " + reason));
+    } else if (!findings.isSpared(copy) && findings.derivation(source).isEmpty()) {
+      findings.expect(source, new Derivation(Closeness.POSSIBLE, "a version " + reason));
+      if (subject
+          .ofEarlier(copy, move.to(), move.timeMillis())
+          .equals(Optional.of(Closeness.OWN))) {
+        earlier.add(source);
+      }
+    }
+    TracedVersion version = existing.get(source);
+    if (version != null && !subject.names(version.name(), version.createdMillis())) {
+      followBack(version, version.lead(), move.to());
+    }
+  }
+
+  /// Adds the versions that precede the source of a rename. If the file is only listed and not
+  /// destroyed, the same applies to its history.
+  private void followBack(TracedVersion source, Derivation derivation, KeyScope nextName) {
+    List<VersionId> ids =
+        expect(
+            after(versions.history(source.bucket(), source.key()), source),
+            "an earlier version, under the former name of " + nextName);
+    if (derivation.group() == Closeness.OWN) {
+      renamed.add(source.id());
+      earlier.addAll(ids);
+    }
+  }
+
+  /// Confirms that earlier versions belong to the erased file. Several files can use one name in
+  /// turn, so an earlier version that is current somewhere else was a different file, and remains
+  /// only a possible match.
+  private void confirmEarlier(List<TracedVersion> copies) {
+    for (TracedVersion version : copies) {
+      if (earlier.remove(version.id()) && copies.stream().noneMatch(this::isCurrent)) {
+        findings.expect(version.id(), new Derivation(Closeness.OWN, version.lead().reason()));
+        renamed.add(version.id());
+      }
+    }
+  }
+
+  private boolean isCurrent(TracedVersion version) {
+    return versions
+        .current(version.name())
+        .limit(1)
+        .anyMatch(it -> it.version().equals(version.id()));
+  }
+
+  private boolean isOfFile(TracedVersion version) {
+    return renamed.contains(version.id()) || subject.names(version.name(), version.createdMillis());
+  }
+
+  private void follow(TracedVersion source, List<TracedVersion> copies) {
+    List<Listed> history = versions.history(source.bucket(), source.key());
+    Optional<Listed> marker =
+        after(history.reversed(), source).findFirst().filter(Listed::deleteMarker);
+    if (marker.isEmpty()) {
+      return;
+    }
+    for (TracedVersion copy : copies) {
+      if (copy.name().equals(source.name())
+          || !isRename(source.createdMillis(), copy.createdMillis(), marker.get().storedMillis())) {
+        continue;
+      }
+      if (isOfFile(copy) && !isOfFile(source)) {
+        followBack(source, copy.lead(), copy.name());
+      } else if (isOfFile(source) && !isOfFile(copy)) {
+        renamed.add(copy.id());
+        var _ =
+            expect(
+                after(versions.history(copy.bucket(), copy.key()).reversed(), copy),
+                "a later version, under the next name of " + source.name());
+      }
+    }
+  }
+
+  private static Stream<Listed> after(List<Listed> history, TracedVersion version) {
+    return history.stream().dropWhile(it -> !it.version().equals(version.id())).skip(1);
+  }
+
+  /// Adds versions as possible matches up to the next delete marker, beyond which the name belonged
+  /// to another file.
+  private List<VersionId> expect(Stream<Listed> history, String reason) {
+    List<VersionId> ids = history.takeWhile(it -> !it.deleteMarker()).map(Listed::version).toList();
+    ids.forEach(id -> findings.expect(id, new Derivation(Closeness.POSSIBLE, reason)));
+    return ids;
+  }
+}

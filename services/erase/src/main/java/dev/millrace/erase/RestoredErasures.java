@@ -1,0 +1,144 @@
+package dev.millrace.erase;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.IdSource;
+import dev.millrace.client.operation.EraseOperations.Group;
+import dev.millrace.content.erased.ErasedList;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.Amendment;
+import dev.millrace.model.catalog.FormerName;
+import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.StoredRecord;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Records;
+import dev.millrace.wire.seal.MasterKeys;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Reapplies erasures to a restored catalog before anyone can read it. The restored state can
+/// contain copies and results that had expired by the time of the erasure, so it is traced again.
+/// See decision 91.
+public final class RestoredErasures {
+  /// @param chosen the part of the list to apply. Exclusions are taken from the whole list
+  private record Erased(ErasedList list, ErasedList chosen, Group upTo, MasterKeys keys)
+      implements Subject {
+    @Override
+    public boolean names(KeyScope name, long millis) {
+      return chosen.coversName(name, millis) && list.coversName(name, millis);
+    }
+
+    @Override
+    public Optional<Derivation> derivation(StoredVersion version) {
+      return chosen.covers(version, keys) && list.covers(version, keys)
+          ? Optional.of(NAMED)
+          : Optional.empty();
+    }
+
+    @Override
+    public Optional<Closeness> ofEarlier(VersionId id, KeyScope name, long millis) {
+      return names(name, millis) && !list.isAnotherFile(id)
+          ? Optional.of(Closeness.OWN)
+          : Optional.empty();
+    }
+
+    @Override
+    public boolean spares(StoredVersion version) {
+      return list.spares(version);
+    }
+
+    /// No moves are needed, because the list already contains the former names.
+    @Override
+    public List<FormerName> moves() {
+      return List.of();
+    }
+  }
+
+  private RestoredErasures() {}
+
+  /// Returns whether a general record shows that an erasure was in progress.
+  public static boolean isUnfinished(StoredRecord record) {
+    return record.kind().equals(EraseOrder.KIND.name());
+  }
+
+  /// Destroys what the list covers, and adds the list to the catalog. It reads no chunk.
+  ///
+  /// @return the number of destroyed versions
+  public static long apply(
+      Catalog restored, ErasedList list, MasterKeys keys, IdSource ids, Clock clock) {
+    ErasedList known = ErasedList.read(restored);
+    // A catalog saved in the middle of an erasure already has its marks, but still has some of its
+    // files.
+    long begunMillis =
+        new Records(restored)
+            .stream(EraseOrder.KIND, "")
+                .mapToLong(order -> order.value().storedUntilMillis())
+                .min()
+                .orElse(Long.MAX_VALUE);
+    ErasedList missed = list.since(known).plus(known.notBefore(begunMillis));
+    var destruction = new Destruction(restored, ids);
+    long destroyed = 0;
+    for (Supplier<ErasePlan> plan : plans(restored, missed, keys, clock).toList()) {
+      destroyed += destroy(restored, plan.get(), destruction);
+    }
+    list.plus(known).addTo(restored);
+    return destroyed;
+  }
+
+  /// Returns the names of the files that [#apply] would destroy, without changing anything.
+  public static List<String> covered(
+      Catalog catalog, ErasedList list, MasterKeys keys, Clock clock) {
+    return plans(catalog, list, keys, clock)
+        .map(Supplier::get)
+        .flatMap(plan -> Stream.concat(plan.versions().stream(), plan.locked().stream()))
+        .map(version -> version.name().toString())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /// Returns a plan for the erasures that included mixed results, followed by a plan for all
+  /// erasures.
+  private static Stream<Supplier<ErasePlan>> plans(
+      Catalog catalog, ErasedList list, MasterKeys keys, Clock clock) {
+    return Stream.of(
+            new Erased(list, list.withMixed(), Group.MIXED, keys),
+            new Erased(list, list, Group.OWN, keys))
+        .filter(subject -> !subject.chosen().isEmpty())
+        .map(subject -> () -> plan(catalog, subject, clock));
+  }
+
+  private static ErasePlan plan(Catalog catalog, Erased subject, Clock clock) {
+    // There is no size limit for the combined erasures, because a restore must not be refused.
+    var trace = new Trace(catalog, subject.keys(), Optional.empty(), subject, Integer.MAX_VALUE);
+    trace.run();
+    return ErasePlan.of(
+        catalog, subject, List.of(), trace.findings(), subject.upTo(), clock.currentMillis());
+  }
+
+  private static long destroy(Catalog restored, ErasePlan plan, Destruction destruction) {
+    // The original erasure spared locked versions, so these locks must have been removed before it
+    // ran.
+    List<TracedVersion> unlocked =
+        plan.locked().stream().filter(version -> unlock(restored, version.ref())).toList();
+    destruction.run(plan.including(unlocked));
+    destruction.forget(plan.jobs());
+    return (long) plan.versions().size() + unlocked.size();
+  }
+
+  private static boolean unlock(Catalog catalog, ObjectRef version) {
+    return Failures.tolerating(
+        ErrorCode.OBJECT_LOCKED,
+        () -> {
+          catalog.execute(
+              new ObjectCommand.Amend(version, new Amendment.Retain(Optional.empty(), true)));
+          catalog.execute(new ObjectCommand.Amend(version, new Amendment.LegalHold(false)));
+        });
+  }
+}

@@ -1,0 +1,131 @@
+package dev.millrace.erase;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.report.Totals;
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.RecordJson;
+import dev.millrace.content.ContentStore;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.FormerName;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Versions;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Finds the summaries that `analyse` stores in the folders above its recordings' results: the
+/// totals in `report.json`, and `cohort.csv`. No job produces these files, so they are traced by
+/// the recordings that they list.
+record SummaryTrace(Versions versions, ContentStore content, Findings findings) {
+  private static final String COHORT = "cohort.csv";
+  private static final int MAX_BYTES = (int) (32 * ByteUnits.MIB);
+
+  /// Matches the first cell of a row, without its quotes or the apostrophe that escapes a formula.
+  private static final Pattern FIRST_CELL =
+      Pattern.compile("(?m)^\\x{FEFF}?(?:\"'?((?:[^\"]++|\"\")*+)\"|'?([^,\\r\\n]*)),");
+
+  void run() {
+    Set<KeyScope> reports = new HashSet<>();
+    for (TracedVersion it : findings.existing()) {
+      if (it.producer().isPresent() && it.key().value().endsWith("/" + Report.FILE)) {
+        reports.addAll(FormerNames.upTo(versions.catalog(), it.name(), it.id()));
+      }
+    }
+    Map<String, KeyScope> byName =
+        reports.stream().collect(Collectors.toMap(KeyScope::toString, name -> name));
+    reports.stream()
+        .flatMap(report -> report.withAncestors().stream().skip(2))
+        .distinct()
+        .flatMap(this::summariesOf)
+        .distinct()
+        .flatMap(name ->
+            versions
+                .list(name, true, Optional.empty())
+                .flatMap(listed -> versions.find(listed.in(name.bucket())).stream()))
+        .filter(it -> it.stored().producer().isEmpty() && it.sizeBytes() <= MAX_BYTES)
+        .forEach(summary -> examine(summary, byName));
+  }
+
+  /// Returns the current names of the summaries that are or were in a folder.
+  private Stream<KeyScope> summariesOf(KeyScope folder) {
+    Catalog catalog = versions.catalog();
+    return Stream.of(Report.FILE, COHORT)
+        .map(file -> new KeyScope(folder.bucket(), folder.path() + file))
+        .flatMap(name ->
+            Stream.concat(
+                Stream.of(name),
+                FormerName.leaving(catalog::query, name)
+                    .map(it -> FormerNames.present(catalog, it))));
+  }
+
+  /// Traces one summary, which lists recordings under the names that they had when it was stored.
+  ///
+  /// @param traced every name that a traced report has had
+  private void examine(StoredVersion summary, Map<String, KeyScope> traced) {
+    Catalog catalog = versions.catalog();
+    KeyScope first =
+        FormerNames.first(catalog, KeyScope.of(summary.bucket(), summary.key()), summary.id());
+    KeyScope folder = first.withAncestors().get(1);
+    List<Optional<Derivation>> derivations = new ArrayList<>();
+    for (String recording : recordings(summary, first.path().endsWith(COHORT))) {
+      derivations.add(
+          Optional.ofNullable(traced.get(folder + recording + "/" + Report.FILE))
+              .map(report -> FormerNames.present(catalog, report, summary.storedMillis()))
+              .flatMap(report -> ofReport(summary, report)));
+    }
+    Derivation.ofAll(derivations)
+        .ifPresent(derivation ->
+            findings.expect(
+                summary.id(), derivation.because("a summary of " + derivation.reason())));
+  }
+
+  /// Returns the derivation of the report version that was current when the summary was created. In
+  /// a copied folder, this can be the first version after the summary.
+  private Optional<Derivation> ofReport(StoredVersion summary, KeyScope report) {
+    return versions
+        .list(report, true, Optional.empty())
+        .filter(it -> !it.deleteMarker())
+        .reduce((newer, older) -> newer.createdMillis() <= summary.createdMillis() ? newer : older)
+        .flatMap(it -> findings.named(it.version()));
+  }
+
+  /// Returns the recordings that a summary lists, or none if the file merely has a summary's name.
+  private List<String> recordings(StoredVersion summary, boolean cohort) {
+    try {
+      byte[] bytes = new byte[(int) summary.sizeBytes()];
+      content.open(summary.stored()).read(0, bytes, 0, bytes.length);
+      if (!cohort) {
+        return Stream.ofNullable(RecordJson.read(bytes, Totals.class))
+            .flatMap(totals -> totals.recordings().stream())
+            .map(Totals.Entry::name)
+            .toList();
+      }
+      List<String> cells =
+          FIRST_CELL
+              .matcher(new String(bytes, UTF_8))
+              .results()
+              .map(cell ->
+                  cell.group(1) == null ? cell.group(2) : cell.group(1).replace("\"\"", "\""))
+              .toList();
+      return cells.indexOf("recording") == 0
+          ? cells.stream().skip(1).distinct().toList()
+          : List.of();
+    } catch (MillraceException e) {
+      if (e.code().kind() != ErrorCode.Kind.USER && e.code().kind() != ErrorCode.Kind.CORRUPT) {
+        throw e;
+      }
+      return List.of();
+    }
+  }
+}

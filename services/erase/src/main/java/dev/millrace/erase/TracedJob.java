@@ -1,0 +1,57 @@
+package dev.millrace.erase;
+
+import dev.millrace.model.EachNames;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.VersionId;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// A job that read a file covered by an erasure. The reason in each derivation is the name of such
+/// a file.
+///
+/// @param closest the closest derivation among the inputs. The job's logs and record may contain
+///   data from any input
+/// @param whole the derivation of all inputs together
+/// @param outputs the derivations of the outputs by path, if the job writes one output per input
+///   and also has unrelated inputs. Otherwise empty
+/// @param byMark the same outputs, by their [Source#mark]
+record TracedJob(
+    JobId id,
+    ObjectKey outputKey,
+    Derivation closest,
+    Derivation whole,
+    Map<String, Derivation> outputs,
+    Map<Integer, Derivation> byMark) {
+  /// Returns the trace of a job that reused this job's result.
+  TracedJob reusedBy(Job job) {
+    return new TracedJob(job.id(), job.spec().outputKey(), closest, whole, outputs, byMark);
+  }
+
+  /// Returns whether the job committed this version itself, as opposed to the version being a copy.
+  boolean wrote(VersionId version) {
+    return JobVersions.isDerived(JobVersions.answer(id), version);
+  }
+
+  /// Returns the derivation of one of the job's results. If the outputs have different derivations,
+  /// a copy without a mark can't be classified.
+  ///
+  /// @param key supplies the key under which the version was originally stored
+  Optional<Derivation> ofResult(VersionId version, Optional<Integer> mark, Supplier<String> key) {
+    if (outputs.isEmpty()) {
+      return Optional.of(whole);
+    }
+    if (mark.isPresent()) {
+      return mark.map(byMark::get);
+    }
+    String folder = outputKey + "/";
+    return Optional.ofNullable(wrote(version) ? key.get() : null)
+        .filter(first -> first.startsWith(folder))
+        .map(first -> first.substring(folder.length()))
+        .flatMap(path -> EachNames.outputOf(path, outputs.keySet(), !outputs.containsKey(path)))
+        .map(outputs::get);
+  }
+}

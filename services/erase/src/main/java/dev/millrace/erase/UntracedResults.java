@@ -1,0 +1,77 @@
+package dev.millrace.erase;
+
+import dev.millrace.client.operation.EraseOperations.Remain;
+import dev.millrace.model.ContentTag;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.catalog.SourceRecords.Source;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Versions;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Finds copies of results whose inputs are unknown. They may belong to another person, so an
+/// erasure never destroys them. They may also come from the erased files, so the erasure is
+/// reported as incomplete.
+final class UntracedResults {
+  private static final int MAX_NAMED = 100;
+
+  private UntracedResults() {}
+
+  static List<Remain> find(Catalog catalog, Trace trace) {
+    Findings findings = trace.findings();
+    record Output(JobId job, ContentTag content, boolean namesJob) {}
+    var versions = new Versions(catalog);
+    Map<JobId, Boolean> recorded = new HashMap<>();
+    Set<Output> originals = new HashSet<>();
+    Map<KeyScope, Output> copies = new LinkedHashMap<>();
+    VersionScan.all(catalog)
+        .filter(it -> !findings.has(it.id()))
+        .forEach(it -> {
+          Optional<Source> result = trace.origins().result(Source.of(it));
+          if (result.isEmpty()) {
+            return;
+          }
+          JobId job = result.get().producer().orElseThrow();
+          var output = new Output(job, ContentTag.of(it), it.stored().producer().isPresent());
+          boolean needsMark =
+              output.namesJob
+                  && result.get().mark().isEmpty()
+                  && findings.job(job).filter(traced -> !traced.outputs().isEmpty()).isPresent();
+          if (JobVersions.writer(it).isPresent()) {
+            if (needsMark) {
+              originals.add(output);
+            }
+          } else if (!it.bucket().system()
+              && (needsMark
+                  || !recorded.computeIfAbsent(job, id -> versions.job(id).isPresent()))) {
+            copies.put(KeyScope.of(it.bucket(), it.key()), output);
+          }
+        });
+    copies.values().removeIf(originals::contains);
+    Stream<String> named =
+        copies.entrySet().stream()
+            .limit(MAX_NAMED)
+            .map(copy ->
+                "%s, a result whose inputs are unknown; %serase it by its own name if it belongs to these files"
+                    .formatted(
+                        copy.getKey(),
+                        !copy.getValue().namesJob || findings.job(copy.getValue().job).isPresent()
+                            ? ""
+                            : "repeat the 'backup get' that brought it, or "));
+    return Stream.concat(
+            named,
+            copies.size() > MAX_NAMED
+                ? Stream.of((copies.size() - MAX_NAMED) + " more such results")
+                : Stream.empty())
+        .map(what -> new Remain("untraced", what, Optional.empty()))
+        .toList();
+  }
+}

@@ -1,0 +1,125 @@
+package dev.millrace.erase;
+
+import dev.millrace.content.CopySources;
+import dev.millrace.content.erased.Marks;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ContentTag;
+import dev.millrace.model.JobId;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.ProgramFiles;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.model.catalog.SourceRecords.Source;
+import dev.millrace.net.Catalog;
+import dev.millrace.wire.seal.MasterKeys;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Makes one pass over all versions, and adds those that are related to the findings so far.
+record VersionScan(
+    Catalog catalog, MasterKeys keys, Subject subject, Findings findings, Evidence evidence) {
+  private static final Pattern OF_JOB = Pattern.compile("[0-9a-f]{32}(?=/|$)");
+
+  /// Streams the versions of all buckets, except for the bucket that holds the catalog's snapshots.
+  static Stream<StoredVersion> all(Catalog catalog) {
+    return Page.<StoredVersion>stream(
+            last -> catalog.query(CatalogQuery.VersionsToRewrap.ofAnyKey(last.map(ObjectRef::of))))
+        .filter(version -> !version.bucket().equals(BucketName.CATALOG));
+  }
+
+  void run() {
+    all(catalog).forEach(this::examine);
+  }
+
+  private void examine(StoredVersion version) {
+    Optional<Derivation> named = subject.derivation(version);
+    Optional<Derivation> derivation =
+        named.equals(Optional.of(Subject.NAMED))
+            ? named
+            : Derivation.closest(
+                named,
+                findings.derivation(version.id()),
+                asCopy(version),
+                asResult(version),
+                asWorkFile(version),
+                asEqual(version));
+    if (derivation.isEmpty()) {
+      return;
+    }
+    if (subject.spares(version)) {
+      findings.spare(version);
+      return;
+    }
+
+    findings.add(
+        new TracedVersion(
+            version.bucket(),
+            version.key(),
+            version.id(),
+            version.storedMillis(),
+            ContentTag.of(version),
+            storage(version),
+            version.stored().producer(),
+            derivation.get()),
+        version);
+  }
+
+  private String storage(StoredVersion version) {
+    return Marks.storage(version, keys).toString();
+  }
+
+  private Optional<Derivation> asCopy(StoredVersion version) {
+    return Derivation.closest(
+            findings
+                .withContent(ContentTag.of(version))
+                .flatMap(_ -> findings.withStorage(storage(version)))
+                .map(source -> source.derivationTo("")),
+            findings.sharing(Source.of(version)))
+        .map(it -> it.because("a copy or another name of " + it.reason()));
+  }
+
+  private Optional<Derivation> asResult(StoredVersion version) {
+    KeyScope name = KeyScope.of(version.bucket(), version.key());
+    return evidence.asResult(
+        Source.of(version), () -> FormerNames.first(catalog, name, version.id()).path());
+  }
+
+  /// Traces logs, kept pieces and the parts of uploads.
+  private Optional<Derivation> asWorkFile(StoredVersion version) {
+    if (version.bucket().equals(BucketName.UPLOADS)) {
+      return new CopyTrace(findings, evidence)
+          .ofCopy(version.sizeBytes(), CopySources.ofPart(version));
+    }
+    boolean log = version.bucket().equals(BucketName.LOGS);
+    if (!log && !version.bucket().equals(BucketName.PIECES)) {
+      return Optional.empty();
+    }
+    Matcher id = OF_JOB.matcher(version.key().value());
+    return id.lookingAt()
+        ? findings
+            .job(JobId.parse(id.group()))
+            .map(TracedJob::closest)
+            .map(derivation ->
+                derivation.because(
+                    (log ? "a log" : "kept pieces") + " of a job that read " + derivation.reason()))
+        : Optional.empty();
+  }
+
+  private Optional<Derivation> asEqual(StoredVersion version) {
+    if (version.sizeBytes() == 0
+        || version.bucket().equals(BucketName.LOGS)
+        || (version.bucket().equals(BucketName.UPLOADS) && !CopySources.ofPart(version).isEmpty())
+        || ProgramFiles.isRow(version.bucket(), version.key())) {
+      return Optional.empty();
+    }
+    boolean local = Evidence.isLocalCopy(version.bucket(), Source.of(version));
+    return evidence
+        .asLocal(local ? evidence.sameBytes().as(version) : Optional.empty())
+        .map(it -> it.because("the copy of a local input with the bytes of " + it.reason()))
+        .or(() -> evidence.suspected(version));
+  }
+}

@@ -1,0 +1,524 @@
+package dev.millrace.facade;
+
+import dev.millrace.analyses.AnalysisMoves;
+import dev.millrace.analyses.AnalysisRecords;
+import dev.millrace.analyses.CohortReader;
+import dev.millrace.analyses.FileAnalyses;
+import dev.millrace.analyses.OpenFindings;
+import dev.millrace.analyses.RecordingResults;
+import dev.millrace.analyses.Reviewer;
+import dev.millrace.analyses.TemplateRecords;
+import dev.millrace.base.Clock;
+import dev.millrace.base.IdSource;
+import dev.millrace.client.Access;
+import dev.millrace.client.Admin;
+import dev.millrace.client.BucketRules;
+import dev.millrace.client.Files;
+import dev.millrace.client.Jobs;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.Plans;
+import dev.millrace.client.PublicLinks;
+import dev.millrace.client.Uploads;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Capability;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.PolicyOperations.Dialect;
+import dev.millrace.client.s3.BucketEvents;
+import dev.millrace.client.s3.S3Access;
+import dev.millrace.client.s3.S3Action;
+import dev.millrace.content.ContentStore;
+import dev.millrace.content.SharedReads;
+import dev.millrace.erase.EraseParts;
+import dev.millrace.erase.Erasures;
+import dev.millrace.files.ChangePreviews;
+import dev.millrace.files.FileSearch;
+import dev.millrace.files.FileUses;
+import dev.millrace.files.FolderDeletions;
+import dev.millrace.files.NameHistories;
+import dev.millrace.files.Trash;
+import dev.millrace.files.VersionAuthors;
+import dev.millrace.files.copies.FileCopies;
+import dev.millrace.files.copies.NotedCopies;
+import dev.millrace.files.move.MoveParts;
+import dev.millrace.files.move.Moves;
+import dev.millrace.files.retention.KeepRules;
+import dev.millrace.files.retention.Requests;
+import dev.millrace.files.retention.RetentionMoves;
+import dev.millrace.files.retention.StoredBucketRules;
+import dev.millrace.files.uploads.ResumableUploads;
+import dev.millrace.model.KeyScope;
+import dev.millrace.monitoring.attention.AttentionList;
+import dev.millrace.monitoring.attention.OwnItems;
+import dev.millrace.monitoring.backup.BackupHealth;
+import dev.millrace.monitoring.events.StoredBucketEvents;
+import dev.millrace.monitoring.events.TargetAdmin;
+import dev.millrace.monitoring.firstday.FirstDayRecords;
+import dev.millrace.monitoring.watchers.WatcherRegistry;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.Registration;
+import dev.millrace.net.duty.Duties;
+import dev.millrace.net.duty.Duty;
+import dev.millrace.records.Exports;
+import dev.millrace.records.Handlers;
+import dev.millrace.records.Records;
+import dev.millrace.records.audit.Audit;
+import dev.millrace.records.audit.AuditExpiry;
+import dev.millrace.records.audit.AuditReader;
+import dev.millrace.records.move.MoveParticipant;
+import dev.millrace.rights.accounts.Accounts;
+import dev.millrace.rights.accounts.GrantMoves;
+import dev.millrace.rights.accounts.Passwords;
+import dev.millrace.rights.accounts.Throttle;
+import dev.millrace.rights.guard.Guard;
+import dev.millrace.rights.quotas.Quotas;
+import dev.millrace.rights.review.AccessReviews;
+import dev.millrace.rights.review.CredentialReset;
+import dev.millrace.rights.s3.AccessRules;
+import dev.millrace.rights.s3.BucketFindings;
+import dev.millrace.rights.s3.ImportedSettings;
+import dev.millrace.rights.s3.ImportedVersions;
+import dev.millrace.rights.s3.Imports;
+import dev.millrace.rights.s3.PolicyMoves;
+import dev.millrace.rights.s3.S3Guard;
+import dev.millrace.rights.volunteers.VolunteerAdmin;
+import dev.millrace.rules.RuleAdmin;
+import dev.millrace.rules.RuleMoves;
+import dev.millrace.rules.RuleParts;
+import dev.millrace.rules.RuleRecords;
+import dev.millrace.rules.RuleRunner;
+import dev.millrace.sharing.AccountShares;
+import dev.millrace.sharing.LinkGuard;
+import dev.millrace.sharing.LinkMoves;
+import dev.millrace.sharing.Links;
+import dev.millrace.wire.seal.MasterKeys;
+import java.net.URI;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// The layer that frontends call on behalf of users. It adds accounts, permission checks and the
+/// audit log to the engine, and wires up the features built on them. A standalone machine has one
+/// instance, and a cluster has one per gateway. The constructor starts no threads and reads
+/// nothing. Thread-safe.
+public final class FrontendService implements Access, AutoCloseable {
+  /// The dependencies of the service, which doesn't close any of them.
+  ///
+  /// @param engine the engine, without permission checks
+  /// @param publicUrl the address at which users reach this gateway, without a trailing `/`; empty
+  ///   while the gateway isn't listening
+  /// @param requests the request tracker to which the engine reports its downloads
+  public record Parts(
+      Millrace engine,
+      Catalog catalog,
+      ContentStore content,
+      MasterKeys keys,
+      IdSource ids,
+      Clock clock,
+      Supplier<Optional<String>> publicUrl,
+      Requests requests) {}
+
+  private final Handlers handlers = new Handlers();
+  private final Duties duties;
+  private final Audit audit;
+  private final ResumableUploads uploads;
+  private final Accounts accounts;
+  private final Guard guard;
+  private final Erasures erasures;
+  private final Moves moves;
+  private final RuleRunner rules;
+  private final Reviewer reviewer;
+  private final StoredBucketRules bucketRules;
+  private final PublicLinks publicLinks;
+  private final VolunteerAdmin volunteers;
+  private final S3Guard s3;
+  private volatile String s3Endpoint = "";
+  private volatile Runnable replaceHomeToken = () -> {};
+
+  /// @param shared reads the files that share links point to
+  public FrontendService(Parts parts, SharedReads shared, Duties duties) {
+    this.duties = duties.over(parts.catalog());
+    Millrace engine = parts.engine();
+    var random = new SecureRandom();
+    var records = new Records(parts.catalog());
+    var exports = new Exports(records, handlers);
+    var passwords = new Passwords(random);
+    var throttle = new Throttle(parts.clock());
+    Supplier<String> publicUrl = () -> parts.publicUrl().get().orElse("");
+    this.audit = new Audit(records, duties, parts.ids());
+    new AuditReader(records, audit).addTo(handlers, exports);
+    new AuditExpiry(records, audit, parts.clock()).addTo(handlers);
+    this.guard =
+        new Guard(engine, parts.catalog(), audit, parts.ids(), this::mayDeny, this::mayDestroy);
+    guard.addTo(handlers);
+    this.bucketRules = new StoredBucketRules(parts.catalog(), audit, parts.clock());
+    this.uploads =
+        new ResumableUploads(
+            parts.catalog(), parts.content(), parts.keys(), parts.ids(), parts.clock(), audit);
+    uploads.addTo(handlers);
+    FileCopies.addTo(handlers, guard::files, parts.catalog(), engine::admin, shared);
+    var accessRules = new AccessRules(parts.catalog(), parts.clock());
+    this.accounts =
+        new Accounts(
+            new Accounts.Parts(
+                parts.catalog(),
+                records,
+                name -> engine.files().createBucket(name, Optional.empty()),
+                audit,
+                passwords,
+                throttle,
+                parts.keys(),
+                parts.clock(),
+                random),
+            handlers,
+            exports,
+            publicUrl,
+            () -> s3Endpoint,
+            accessRules);
+    this.s3 = new S3Guard(this, accounts, accessRules, addEvents(parts), audit, parts.clock());
+    s3.addTo(handlers);
+    addAccessReviews(parts, records, accessRules);
+    addImports(parts, records, accessRules);
+
+    var links =
+        new Links(
+            new Links.Parts(
+                parts.catalog(),
+                engine.files(),
+                engine::jobs,
+                guard,
+                accounts::withoutShares,
+                audit,
+                passwords,
+                parts.keys(),
+                publicUrl,
+                parts.clock()),
+            random);
+    links.addTo(handlers, exports);
+    addShares(links, parts.clock());
+    new FirstDayRecords(records, parts.keys(), audit, parts.publicUrl()).addTo(handlers);
+    this.publicLinks =
+        new LinkGuard(links, throttle, parts.requests()::count, shared, this::mayDeny, handlers);
+    this.reviewer = new Reviewer(parts.catalog(), engine, parts.publicUrl(), parts.clock());
+    AnalysisRecords analyses = addAnalyses(parts, records, links);
+    addFileOperations(parts, analyses, links);
+    this.moves = addMoves(parts, records, accessRules, links, analyses);
+    this.rules = addRules(parts, records, analyses);
+    this.erasures =
+        new Erasures(
+            new EraseParts(
+                parts.catalog(), parts.content(), parts.keys(), parts.ids(), parts.clock()),
+            audit,
+            engine::jobs,
+            shared);
+    erasures.addTo(handlers);
+    new Quotas(parts.catalog(), accounts::user, s3, audit, parts.clock()).addTo(handlers);
+    this.volunteers = new VolunteerAdmin(parts.catalog(), audit, publicUrl, parts.clock(), random);
+    volunteers.addTo(handlers);
+  }
+
+  private boolean mayDestroy(Caller caller) {
+    return !accounts.withheld().from(caller, Capability.DESTROY);
+  }
+
+  private boolean mayDeny(Caller caller, S3Action action, KeyScope scope) {
+    return accounts.mayDeny(caller, action, scope);
+  }
+
+  private AnalysisRecords addAnalyses(Parts parts, Records records, Links links) {
+    Millrace engine = parts.engine();
+    var byFile = new FileAnalyses(parts.catalog());
+    var analyses = new AnalysisRecords(records, byFile, guard, engine);
+    analyses.addTo(handlers);
+    var byRecording = new RecordingResults(byFile, analyses, guard, audit, engine);
+    byRecording.addTo(handlers);
+    new CohortReader(guard, audit, engine, byRecording).addTo(handlers);
+    new AttentionList(
+            records,
+            new OpenFindings(byFile, reviewer, byRecording, guard, audit),
+            new OwnItems(
+                handlers,
+                new RuleRecords(new Records(parts.catalog())),
+                guard,
+                links,
+                parts.clock()),
+            audit,
+            parts.clock())
+        .addTo(handlers);
+    new TemplateRecords(records, audit).addTo(handlers);
+    return analyses;
+  }
+
+  /// Sets up moves. Permissions must be moved before links, because a link works only with its
+  /// creator's permissions.
+  private Moves addMoves(
+      Parts parts,
+      Records records,
+      AccessRules accessRules,
+      Links links,
+      AnalysisRecords analyses) {
+    Catalog catalog = parts.catalog();
+    var analysisMoves = new AnalysisMoves(catalog, guard, parts.engine()::jobs);
+    analysisMoves.addTo(handlers);
+    List<MoveParticipant> participants =
+        List.of(
+            new GrantMoves(catalog, accounts, audit),
+            new PolicyMoves(catalog, accessRules, accounts, audit),
+            new LinkMoves(links),
+            new RetentionMoves(catalog, parts.clock()),
+            new FolderDeletions(catalog),
+            new RuleMoves(ruleParts(parts, records, analyses), audit),
+            analysisMoves);
+    var all =
+        new Moves(
+            new MoveParts(
+                catalog,
+                guard,
+                audit,
+                accounts::caller,
+                () -> Erasures.anyPending(records),
+                participants,
+                parts.ids(),
+                parts.clock()));
+    all.addTo(handlers);
+    return all;
+  }
+
+  private RuleParts ruleParts(Parts parts, Records records, AnalysisRecords analyses) {
+    return new RuleParts(
+        parts.catalog(),
+        records,
+        parts.engine(),
+        guard,
+        analyses,
+        accounts::caller,
+        () -> Erasures.anyPending(records),
+        this::moves,
+        parts.ids(),
+        parts.clock());
+  }
+
+  private RuleRunner addRules(Parts parts, Records records, AnalysisRecords analyses) {
+    RuleParts own = ruleParts(parts, records, analyses);
+
+    var runner = new RuleRunner(own, duties);
+    new RuleAdmin(own, runner, audit, accounts::idOf).addTo(handlers);
+    return runner;
+  }
+
+  private BucketEvents addEvents(Parts parts) {
+    new TargetAdmin(parts.catalog(), parts.keys(), audit, parts.clock()).addTo(handlers);
+    return new StoredBucketEvents(parts.catalog(), audit, parts.ids(), parts.clock());
+  }
+
+  private void addImports(Parts parts, Records records, AccessRules accessRules) {
+    Imports.addTo(handlers, caller -> guard.files(caller).objects());
+    new ImportedVersions(parts.catalog(), guard::files, audit).addTo(handlers);
+    new ImportedSettings(this, s3, accessRules, records).addTo(handlers);
+  }
+
+  private void addShares(Links links, Clock clock) {
+    var shares = new AccountShares(links, accounts::bySignInName, accounts::colleagues);
+    shares.addTo(handlers);
+    FileSearch.addTo(
+        handlers, guard::files, caller -> shares.singleFiles(caller, this::mayDeny), clock);
+    accounts.includeShares(shares::grants);
+  }
+
+  private void addAccessReviews(Parts parts, Records records, AccessRules accessRules) {
+    new AccessReviews(
+            this,
+            new BucketFindings(
+                this,
+                parts.catalog(),
+                accessRules,
+                accounts.withheld(),
+                accounts.attached(),
+                audit),
+            parts.clock())
+        .addTo(handlers);
+    new CredentialReset(
+            records, StoredKinds.credentials(), guard::admin, () -> replaceHomeToken.run(), audit)
+        .addTo(handlers);
+  }
+
+  private void addFileOperations(Parts parts, AnalysisRecords analyses, Links links) {
+
+    new KeepRules(parts.catalog(), guard, guard.denials(), audit, parts.requests(), parts.clock())
+        .addTo(handlers);
+    new FileUses(parts.catalog(), guard, links, analyses).addTo(handlers);
+
+    new ChangePreviews(parts.catalog(), guard, parts.clock()).addTo(handlers);
+    new Trash(parts.catalog(), guard, links, audit, parts.clock()).addTo(handlers);
+    new NameHistories(parts.catalog(), guard, parts.clock()).addTo(handlers);
+    new VersionAuthors(parts.catalog(), guard, audit).addTo(handlers);
+    new BackupHealth(parts.catalog(), parts.clock()).addTo(handlers);
+    new NotedCopies(parts.catalog(), parts.content(), guard).addTo(handlers);
+    new WatcherRegistry(new Records(parts.catalog()), guard, accounts, audit, parts.clock())
+        .addTo(handlers);
+  }
+
+  @Override
+  public PublicLinks links() {
+    return publicLinks;
+  }
+
+  @Override
+  public Caller authenticate(String token, String address) {
+    return accounts.authenticate(token, address);
+  }
+
+  @Override
+  public Caller authenticateConfidential(String token, String address) {
+    return accounts.authenticateConfidential(token, address);
+  }
+
+  @Override
+  public Caller authenticateInBackground(String token, String address, boolean confidential) {
+    return accounts.authenticateInBackground(token, address, confidential);
+  }
+
+  /// Runs the duties that advance rules, finish moves and review analyses.
+  public Registration runRules() {
+    return Registration.of(
+        rules.start(),
+        duties.startEach(Duty.MOVES, moves::stalled),
+        duties.start(Duty.FINDINGS, reviewer::step));
+  }
+
+  public Moves moves() {
+    return moves;
+  }
+
+  public boolean mayBecomeRoot(String accessKey, String secretKey) {
+    return accounts.mayBecomeRoot(
+        accessKey, secretKey, as(Caller.HOME).files().buckets().isEmpty());
+  }
+
+  public AccountOperations.User setRoot(String accessKey, String secretKey, boolean signsIn) {
+    return accounts.setRoot(accessKey, secretKey, signsIn);
+  }
+
+  public Registration keepSignIn(String node, Map<String, String> file) {
+    return accounts.keepSignIn(node, file, duties);
+  }
+
+  @Override
+  public Jobs idempotentJobs(Caller caller, String key) {
+    return guard.idempotentJobs(caller, key);
+  }
+
+  @Override
+  public Millrace as(Caller caller) {
+    return new AsCaller(caller);
+  }
+
+  /// Returns the layer that checks permissions, for frontends whose callers are not accounts.
+  public Guard guard() {
+    return guard;
+  }
+
+  /// Returns the handler registry, to which other modules add their operations.
+  public Handlers handlers() {
+    return handlers;
+  }
+
+  public Audit audit() {
+    return audit;
+  }
+
+  /// Returns this node's clock, which other cluster members may correct.
+  public Clock clock() {
+    return duties.clock();
+  }
+
+  public S3Access s3() {
+    return s3;
+  }
+
+  /// Sets the action that replaces the home's administrator token when all credentials are revoked.
+  /// A cluster needs none, because its token changes with the master key.
+  public void homeTokenIsReplacedBy(Runnable replace) {
+    replaceHomeToken = replace;
+  }
+
+  /// See [S3Guard#findBucketsWith].
+  public void s3FindsBucketsWith(Runnable step) {
+    s3.findBucketsWith(step);
+  }
+
+  public void s3Speaks(Dialect dialect) {
+    s3.speak(dialect);
+  }
+
+  /// Sets the URL that is shown with access keys.
+  public void s3IsAt(URI endpoint) {
+    s3Endpoint = endpoint.toString();
+  }
+
+  public VolunteerAdmin volunteers() {
+    return volunteers;
+  }
+
+  /// Stops erasures and flushes the audit log.
+  @Override
+  public void close() {
+    erasures.close();
+    audit.close();
+  }
+
+  /// A view of the engine and the operations that applies one caller's permissions.
+  private final class AsCaller implements Millrace {
+    private final Caller caller;
+
+    AsCaller(Caller caller) {
+      this.caller = caller;
+    }
+
+    @Override
+    public <Q extends Record, A extends Record> A call(Operation<Q, A> operation, Q request) {
+      A answer = guard.censored(caller, () -> handlers.call(caller, operation, request));
+      if (!operation.method().equals("GET")) {
+        accounts.changed();
+      }
+      return answer;
+    }
+
+    @Override
+    public Files files() {
+      return guard.files(caller);
+    }
+
+    @Override
+    public Uploads uploads() {
+      return uploads.of(caller);
+    }
+
+    @Override
+    public BucketRules bucketRules() {
+      return bucketRules.of(caller);
+    }
+
+    @Override
+    public Jobs jobs() {
+      return guard.jobs(caller);
+    }
+
+    @Override
+    public Admin admin() {
+      return guard.admin(caller);
+    }
+
+    @Override
+    public Plans plans() {
+      return guard.plans(caller);
+    }
+
+    @Override
+    public void close() {
+      // The node closes the engine.
+    }
+  }
+}

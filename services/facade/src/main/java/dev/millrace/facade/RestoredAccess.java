@@ -1,0 +1,123 @@
+package dev.millrace.facade;
+
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.model.catalog.StoredRecord;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.audit.Audit;
+import dev.millrace.records.audit.AuditChain;
+import dev.millrace.rights.accounts.EndedKeys;
+import dev.millrace.rights.accounts.RestoredAccounts;
+import dev.millrace.rights.s3.RestoredBuckets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// Prevents a restored or rolled-back catalog from reviving access that has since been revoked. It
+/// modifies the restored catalog before that catalog replaces the one in use. Not thread-safe.
+public final class RestoredAccess {
+  /// The number of maximum-size records that fit into one catalog command.
+  private static final int PAGE_RECORDS = RecordChange.COMMAND_BYTES / RecordChange.VALUE_BYTES;
+
+  private final Catalog restored;
+  private final List<Kind<?>> kinds;
+
+  /// @param kinds every kind of record
+  public RestoredAccess(Catalog restored, List<Kind<?>> kinds) {
+    this.restored = restored;
+    this.kinds = List.copyOf(kinds);
+  }
+
+  /// Copies accounts, groups, credentials, links and the audit log from the catalog that is being
+  /// replaced. If that catalog has no accounts, as after a rebuild, it can't tell what was revoked,
+  /// so this method falls back to [#suspend].
+  ///
+  /// @param newest a catalog that contains every acknowledged change
+  /// @return a notice for the operator
+  public Optional<String> takeFrom(Catalog newest) {
+    if (!has(newest, RestoredAccounts.KIND) && has(restored, RestoredAccounts.KIND)) {
+      return suspend();
+    }
+    for (Kind<?> kind : kinds) {
+      if (kind.access() != Kind.Access.NONE) {
+        deleteAll(kind);
+        copy(newest, kind.name());
+      }
+    }
+    takeAuditLog(newest);
+
+    return has(restored, RestoredAccounts.KIND)
+        ? Optional.of(
+            "accounts, permissions, tokens, links and the audit log were kept in their latest state")
+        : Optional.empty();
+  }
+
+  /// Revokes all credentials and links, disables all accounts, and disables the access that bucket
+  /// policies and ACLs grant, because the latest revocations are unknown.
+  ///
+  /// @return a notice for the operator
+  public Optional<String> suspend() {
+    boolean any = has(restored, RestoredAccounts.KIND) || has(restored, "link");
+    EndedKeys.note(restored);
+    kinds.stream()
+        .filter(kind ->
+            kind.access() == Kind.Access.GRANTS && !kind.name().equals(RestoredBuckets.KIND))
+        .forEach(this::deleteAll);
+    RestoredAccounts.suspend(restored);
+    List<String> notes = new ArrayList<>();
+    if (any) {
+      notes.add(
+          "recent access changes may be missing, so all sessions, tokens, access keys and links have been revoked, and all accounts are disabled: review them with 'millrace users ls', then run 'millrace users enable NAME'; 'millrace users keys' lists the access keys");
+    }
+    List<String> closed = RestoredBuckets.suspend(restored);
+    if (!closed.isEmpty()) {
+      notes.add(
+          "access granted by the policies and ACLs of these buckets has been disabled, but Deny statements still apply: "
+              + String.join(", ", closed));
+    }
+    return notes.stream().reduce((first, second) -> first + "; " + second);
+  }
+
+  /// Copies the audit log's hash chain either completely or not at all. A rebuilt catalog starts a
+  /// new chain, which must not replace a longer log.
+  private void takeAuditLog(Catalog newest) {
+    long blocks = new AuditChain(new Records(newest)).length();
+    if (blocks > 0 && blocks >= new AuditChain(new Records(restored)).length()) {
+      Audit.kinds().forEach(this::deleteAll);
+      Audit.kinds().forEach(kind -> copy(newest, kind.name()));
+    } else {
+      copy(newest, "audit");
+    }
+  }
+
+  private void deleteAll(Kind<?> kind) {
+    change(restored, kind.name(), record -> kind.delete(record.key()));
+  }
+
+  private void copy(Catalog from, String kind) {
+    change(from, kind, record -> RecordChange.put(kind, record.key(), record.value()));
+  }
+
+  /// Makes one change to the restored catalog for each record of a kind in `source`.
+  private void change(Catalog source, String kind, Function<StoredRecord, RecordChange> change) {
+    Page<StoredRecord> page = page(source, kind, Optional.empty());
+    while (!page.entries().isEmpty()) {
+      restored.execute(
+          new CatalogCommand.ChangeRecords(page.entries().stream().map(change).toList()));
+      page = page(source, kind, Optional.of(page.entries().getLast().key()));
+    }
+  }
+
+  private static boolean has(Catalog catalog, String kind) {
+    return !page(catalog, kind, Optional.empty()).entries().isEmpty();
+  }
+
+  private static Page<StoredRecord> page(Catalog catalog, String kind, Optional<String> after) {
+    return catalog.query(new CatalogQuery.ListRecords(kind, "", after, PAGE_RECORDS));
+  }
+}

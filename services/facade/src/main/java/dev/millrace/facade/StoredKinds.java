@@ -1,0 +1,78 @@
+package dev.millrace.facade;
+
+import dev.millrace.analyses.AnalysisRecords;
+import dev.millrace.analyses.TemplateRecords;
+import dev.millrace.erase.Erasures;
+import dev.millrace.files.FolderDeletions;
+import dev.millrace.files.move.Moves;
+import dev.millrace.files.retention.KeepRules;
+import dev.millrace.files.retention.StoredBucketRules;
+import dev.millrace.files.uploads.ResumableUploads;
+import dev.millrace.monitoring.alerts.StoredAlertSettings;
+import dev.millrace.monitoring.attention.AttentionList;
+import dev.millrace.monitoring.backup.BackupRecords;
+import dev.millrace.monitoring.events.TargetAdmin;
+import dev.millrace.monitoring.firstday.FirstDayRecords;
+import dev.millrace.monitoring.watchers.WatcherRegistry;
+import dev.millrace.records.Kind;
+import dev.millrace.records.audit.Audit;
+import dev.millrace.records.feed.Feed;
+import dev.millrace.rights.accounts.Accounts;
+import dev.millrace.rights.s3.AccessRules;
+import dev.millrace.rights.s3.ImportedSettings;
+import dev.millrace.rights.volunteers.VolunteerRecords;
+import dev.millrace.rules.RuleRecords;
+import dev.millrace.sharing.Links;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Lists every kind of general record, for code that handles records according to their declared
+/// properties. The build fails if a kind is missing here.
+public final class StoredKinds {
+  private StoredKinds() {}
+
+  public static List<Kind<?>> all() {
+    return Stream.of(
+            Accounts.kinds(),
+            AnalysisRecords.kinds(),
+            TemplateRecords.kinds(),
+            AttentionList.kinds(),
+            Audit.kinds(),
+            Erasures.kinds(),
+            Feed.kinds(),
+            TargetAdmin.kinds(),
+            BackupRecords.kinds(),
+            Links.kinds(),
+            FirstDayRecords.kinds(),
+            FolderDeletions.kinds(),
+            KeepRules.kinds(),
+            Moves.kinds(),
+            RuleRecords.kinds(),
+            StoredBucketRules.kinds(),
+            AccessRules.kinds(),
+            ImportedSettings.kinds(),
+            ResumableUploads.kinds(),
+            StoredAlertSettings.kinds(),
+            WatcherRegistry.kinds(),
+            VolunteerRecords.kinds())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /// Returns the kinds that grant access through a secret, or that belong to such a record. A new
+  /// kind that grants access counts as a credential unless it is excluded here.
+  static List<Kind<?>> credentials() {
+    Set<String> withoutSecret =
+        Set.of(
+            "bucket-access",
+            "event-target",
+            "job-volunteer-bucket",
+            "backup-task",
+            "garbage-hold",
+            "suspension");
+    return all().stream()
+        .filter(kind -> kind.access() == Kind.Access.GRANTS && !withoutSecret.contains(kind.name()))
+        .toList();
+  }
+}

@@ -1,0 +1,5 @@
+/// Tests of moves that need a whole `FrontendService`.
+@NullMarked
+package dev.millrace.files.move;
+
+import org.jspecify.annotations.NullMarked;

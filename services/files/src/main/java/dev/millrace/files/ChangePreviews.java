@@ -1,0 +1,158 @@
+package dev.millrace.files;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.ChangePlan;
+import dev.millrace.client.operation.HistoryOperations.Forecast;
+import dev.millrace.client.operation.HistoryOperations.Foreseen;
+import dev.millrace.client.operation.PreviewOperations;
+import dev.millrace.client.operation.PreviewOperations.Arrival;
+import dev.millrace.client.operation.PreviewOperations.Arrivals;
+import dev.millrace.client.operation.PreviewOperations.ChangedKeys;
+import dev.millrace.client.operation.PreviewOperations.ChangedSince;
+import dev.millrace.client.operation.PreviewOperations.Cutoff;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Handlers;
+import dev.millrace.records.Records;
+import dev.millrace.rights.accounts.RightCheck;
+import dev.millrace.wire.FeatureFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// The handlers of [PreviewOperations]. Thread-safe.
+public final class ChangePreviews {
+  /// Concurrent lookups share a round trip to the catalog.
+  private static final int CONCURRENT_LOOKUPS = 32;
+
+  private final Catalog catalog;
+  private final Records records;
+  private final RightCheck rights;
+  private final Clock clock;
+
+  public ChangePreviews(Catalog catalog, RightCheck rights, Clock clock) {
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+    this.rights = rights;
+    this.clock = clock;
+  }
+
+  public void addTo(Handlers handlers) {
+    handlers.add(PreviewOperations.CUTOFF, (_, _) -> cutoff());
+    handlers.add(PreviewOperations.CHANGED, this::changed);
+    handlers.add(PreviewOperations.FORECAST, this::forecast);
+    handlers.add(PreviewOperations.RESULTS, this::results);
+  }
+
+  private Cutoff cutoff() {
+    return new Cutoff(
+        records.inForce(FeatureFormat.RELEASE_06)
+            ? Optional.of(catalog.query(new CatalogQuery.LastSequence()))
+            : Optional.empty());
+  }
+
+  private ChangedKeys changed(Caller caller, ChangedSince request) {
+    Predicate<ObjectKey> changed =
+        key ->
+            records
+                .versions()
+                .changedSince(KeyScope.of(request.bucket(), key), Optional.of(request.cutoff()));
+    return new ChangedKeys(
+        limited(request.keys())
+            .filter(key -> rights.may(caller, Right.READ, request.bucket(), key.value()))
+            .gather(
+                Gatherers.mapConcurrent(
+                    CONCURRENT_LOOKUPS, key -> Optional.of(key).filter(changed)))
+            .flatMap(Optional::stream)
+            .toList());
+  }
+
+  private Forecast forecast(Caller caller, Arrivals request) {
+    List<Arrival> files =
+        limited(request.files()).filter(it -> permitted(caller, request.bucket(), it)).toList();
+    if (files.isEmpty()) {
+      return new Forecast(List.of());
+    }
+    return collect(
+        caller,
+        request.bucket(),
+        request.undoneMillis(),
+        forecast -> {
+          for (Arrival file : files) {
+            file.source()
+                .ifPresentOrElse(
+                    it -> forecast.copy(it, file.key()), () -> forecast.undelete(file.key()));
+          }
+        });
+  }
+
+  private Forecast results(Caller caller, PreviewOperations.Results request) {
+    KeyScope target = request.target();
+    if (!rights.may(caller, Right.WRITE, target.bucket(), target.path())) {
+      return new Forecast(List.of());
+    }
+    // Otherwise the response would reveal who can read a source that the caller can't.
+    boolean readable =
+        limited(request.sources())
+            .allMatch(it -> rights.may(caller, Right.READ, it.bucket(), it.path()));
+    return collect(
+        caller,
+        target.bucket(),
+        Optional.empty(),
+        forecast -> forecast.results(target, readable ? request.sources() : List.of()));
+  }
+
+  private Forecast collect(
+      Caller caller,
+      BucketName name,
+      Optional<Long> undoneMillis,
+      Consumer<WriteForecast> changes) {
+    Set<Foreseen> entries = new LinkedHashSet<>();
+    Bucket bucket = catalog.query(new CatalogQuery.GetBucket(name));
+    changes.accept(
+        new WriteForecast(
+            catalog,
+            bucket,
+            clock,
+            undoneMillis,
+            (what, text) -> entries.add(new Foreseen(what, text))));
+    // A job result has no grants, so its owner would count as a new reader.
+    entries.remove(new Foreseen(ChangePlan.Consequence.GAINS, caller.name()));
+    entries.removeIf(it -> caller.limit().isPresent() && it.consequence().concernsAccess());
+    return new Forecast(List.copyOf(entries));
+  }
+
+  /// Only a caller who may make the change learns who would gain access.
+  private boolean permitted(Caller caller, BucketName bucket, Arrival file) {
+    ObjectRef source = file.source().orElse(ObjectRef.current(bucket, file.key()));
+    return rights.may(caller, Right.READ, source.bucket(), source.key().value())
+        && rights.may(
+            caller,
+            file.source().isPresent() ? Right.WRITE : Right.DELETE,
+            bucket,
+            file.key().value());
+  }
+
+  private static <T> Stream<T> limited(List<T> files) {
+    if (files.size() > PreviewOperations.MAX_FILES) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE,
+          "preview: more than " + PreviewOperations.MAX_FILES + " files: send fewer at a time");
+    }
+    return files.stream();
+  }
+}

@@ -1,0 +1,203 @@
+package dev.millrace.files;
+
+import static dev.millrace.base.MillraceException.invalid;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.Limits;
+import dev.millrace.client.Files;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.FindOperations;
+import dev.millrace.client.operation.FindOperations.Find;
+import dev.millrace.client.operation.FindOperations.Found;
+import dev.millrace.client.operation.FindOperations.Match;
+import dev.millrace.model.KeyHistory;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import dev.millrace.model.search.NameQuery;
+import dev.millrace.records.Handlers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// Runs one step of [FindOperations#FIND]. It walks listings made with the caller's permissions,
+/// which never read a key that the caller can't see. Other users' file names therefore affect
+/// neither the matches nor the duration. Not thread-safe.
+public final class FileSearch {
+  /// The time after which a step returns its matches so far, so that a page can display them.
+  private static final Duration STEP = Duration.ofMillis(400);
+
+  private static final int HISTORY_ENTRIES = 100;
+
+  private final Files files;
+  private final Find request;
+  private final NameQuery query;
+  private final Optional<KeyScope> scope;
+  private final int limit;
+  private final Clock clock;
+  private final long startNanos;
+  private final List<Match> matches = new ArrayList<>();
+
+  /// The last `BUCKET/KEY` that was compared.
+  private String position;
+
+  private FileSearch(Files files, Find request, Clock clock) {
+    if (request.limit() < 0) {
+      throw invalid("limit " + request.limit() + ": negative: choose 1 or more matches");
+    }
+    this.files = files;
+    this.request = request;
+    this.query = new NameQuery(request.words().orElse(""));
+    this.scope = request.in().map(KeyScope::parseFolder);
+    this.limit =
+        request.limit() == 0 ? Limits.PAGE_ENTRIES : Math.min(request.limit(), Limits.PAGE_ENTRIES);
+    this.clock = clock;
+    this.startNanos = clock.nanoTime();
+    this.position = request.after().orElse("");
+  }
+
+  /// Adds the search handler.
+  ///
+  /// @param shared returns the individual files that a caller can read only through shares
+  public static void addTo(
+      Handlers handlers,
+      Function<Caller, Files> files,
+      Function<Caller, List<Match>> shared,
+      Clock clock) {
+    handlers.add(
+        FindOperations.FIND,
+        (caller, request) ->
+            new FileSearch(files.apply(caller), request, clock).run(() -> shared.apply(caller)));
+  }
+
+  private Found run(Supplier<List<Match>> shared) {
+    boolean complete = scope.map(this::walk).orElseGet(this::walkBuckets);
+    if (complete && scope.isEmpty() && !inTrash()) {
+      shared.get().stream()
+          .filter(file -> query.matches(KeyPaths.name(file.path())) && request.accepts(file))
+          .forEach(matches::add);
+    }
+    return new Found(matches, complete ? Optional.empty() : Optional.of(position));
+  }
+
+  private boolean walkBuckets() {
+    String begun = position.substring(0, position.indexOf('/') + 1);
+    return files.buckets().stream()
+        .filter(bucket -> !bucket.name().system())
+        .map(bucket -> bucket.name() + "/")
+        .filter(place -> place.compareTo(begun) >= 0)
+        .sorted()
+        .allMatch(place ->
+            Failures.emptyOn(ErrorCode.NO_SUCH_BUCKET, () -> walk(KeyScope.parseFolder(place)))
+                .orElse(true));
+  }
+
+  /// Searches a folder, and returns whether the search reached its end.
+  private boolean walk(KeyScope folder) {
+    String bucket = folder.bucket() + "/";
+    String base = scope.isPresent() ? folder.toString() : "";
+    ListRequest list = ListRequest.all(folder.bucket(), folder.path());
+    if (position.startsWith(folder.toString())) {
+      list =
+          list.from(new ListRequest.Cursor(position.substring(bucket.length()), Optional.empty()));
+    } else if (!position.startsWith(base)) {
+      position = base;
+    }
+    ListPage page = read(list);
+    while (true) {
+      long pageNanos = clock.nanoTime();
+      boolean hasTime = pageNanos - startNanos < STEP.toNanos();
+      Optional<CompletableFuture<ListPage>> next =
+          hasTime ? page.next().map(list::from).map(this::readAhead) : Optional.empty();
+      for (Listed entry : page.entries()) {
+        // Long patterns over long names can make one page take longer than a step.
+        if (matches.size() >= limit || clock.nanoTime() - pageNanos > STEP.toNanos()) {
+          // No read outlives the call, after which the catalog may be closed.
+          next.ifPresent(FileSearch::await);
+          return false;
+        }
+        visit(base, bucket + entry.key().value(), entry);
+      }
+      if (next.isEmpty()) {
+        if (inTrash() && page.next().isPresent()) {
+          // Even if the page contained no deleted files, the next step must start further on.
+          position = bucket + page.next().get().key();
+        }
+        return page.next().isEmpty();
+      }
+      page = await(next.get());
+    }
+  }
+
+  private boolean inTrash() {
+    return request.deleted().orElse(false);
+  }
+
+  private ListPage read(ListRequest list) {
+    return inTrash() ? readTrash(list) : files.list(list);
+  }
+
+  /// Reads a page of versions, and returns the delete marker of each file that is in the trash.
+  /// That depends on a key's whole history, so the history of the last key is read to its end.
+  private ListPage readTrash(ListRequest list) {
+    var versions =
+        new ListRequest(list.bucket(), list.prefix(), "", true, list.after(), list.limit());
+    ListPage page = files.list(versions);
+    List<Listed> entries = new ArrayList<>(page.entries());
+    Optional<String> last = page.next().map(ListRequest.Cursor::key);
+    while (last.isPresent() && page.next().map(ListRequest.Cursor::key).equals(last)) {
+      page = files.list(versions.from(page.next().orElseThrow()).limitedTo(HISTORY_ENTRIES));
+      page.entries().stream()
+          .filter(it -> it.key().value().equals(last.get()))
+          .forEach(entries::add);
+    }
+    return new ListPage(
+        KeyHistory.of(entries.stream()).flatMap(it -> it.trash().stream().limit(1)).toList(),
+        List.of(),
+        last.map(key -> new ListRequest.Cursor(key, Optional.empty())));
+  }
+
+  /// Reads the next page in the background while the current page is being searched.
+  private CompletableFuture<ListPage> readAhead(ListRequest list) {
+    return CompletableFuture.supplyAsync(() -> read(list), Thread.ofVirtual().name("find")::start);
+  }
+
+  private static ListPage await(CompletableFuture<ListPage> page) {
+    try {
+      return page.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  private void visit(String base, String place, Listed entry) {
+    String name = place.substring(base.length());
+    List<String> paths =
+        query.matchesAlong(name, inTrash() ? "" : position.substring(base.length()));
+    if (inTrash() && !paths.isEmpty()) {
+      // A folder with deleted files may still exist, so its deleted files are reported instead.
+      paths = List.of(name);
+    }
+    for (String path : paths) {
+      Optional<Listed> file = path.endsWith("/") ? Optional.empty() : Optional.of(entry);
+      Match match =
+          Match.at(
+              base + path,
+              file.filter(it -> !it.deleteMarker()).map(Listed::sizeBytes),
+              file.map(Listed::createdMillis));
+      if (request.accepts(match)) {
+        matches.add(match);
+      }
+    }
+    position = place;
+  }
+}

@@ -1,0 +1,120 @@
+package dev.millrace.files;
+
+import dev.millrace.analyses.AnalysisRecords;
+import dev.millrace.analyses.FileAnalyses;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.AnalysisOperations.Analysis;
+import dev.millrace.client.operation.LinkOperations.Link;
+import dev.millrace.client.operation.UseOperations;
+import dev.millrace.client.operation.UseOperations.Paths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Handlers;
+import dev.millrace.records.Records;
+import dev.millrace.records.Versions;
+import dev.millrace.rights.accounts.RightCheck;
+import dev.millrace.sharing.FileLinks;
+import dev.millrace.sharing.FileLinks.FileLink;
+import dev.millrace.sharing.Links;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Implements [UseOperations], which report the links and analyses that depend on files.
+/// Thread-safe.
+public final class FileUses {
+  private static final int MAX_PATHS = 10_000;
+
+  private final Versions versions;
+  private final FileLinks fileLinks;
+  private final FileAnalyses fileAnalyses;
+  private final RightCheck rights;
+  private final Links links;
+  private final AnalysisRecords analyses;
+
+  public FileUses(Catalog catalog, RightCheck rights, Links links, AnalysisRecords analyses) {
+    this.versions = new Versions(catalog);
+    this.fileLinks = new FileLinks(catalog);
+    this.fileAnalyses = new FileAnalyses(catalog);
+    this.rights = rights;
+    this.links = links;
+    this.analyses = analyses;
+  }
+
+  /// Returns whether a link or an analysis might depend on a scope. This is a cheap check that
+  /// parses no JSON.
+  public static boolean mayExist(Catalog catalog, KeyScope scope) {
+    var records = new Records(catalog);
+    return FileLinks.mayExist(records, scope) || FileAnalyses.mayExist(records, scope);
+  }
+
+  public void addTo(Handlers handlers) {
+    handlers.add(UseOperations.USES, this::uses);
+    handlers.add(UseOperations.FIND_SHARED, this::shared);
+    handlers.add(UseOperations.FIND_ANALYSES, this::analysed);
+  }
+
+  private UseOperations.Uses uses(Caller caller, KeyScope scope) {
+    if (!rights.may(caller, Right.DELETE, scope.bucket(), scope.path())) {
+      rights.require(caller, Right.READ, scope.bucket(), scope.path());
+    }
+    List<FileLink> all = fileLinks.within(List.of(scope));
+    List<Link> working =
+        links.working(caller, all.stream().filter(link -> !fileLinks.isDeleted(link)).toList());
+    List<Link> shown =
+        working.stream()
+            .filter(link ->
+                caller.administrator() || link.url().isPresent() || isOwnShare(caller, link))
+            .toList();
+    return new UseOperations.Uses(
+        shown,
+        working.size() - shown.size(),
+        !all.isEmpty() || !fileAnalyses.within(scope).isEmpty());
+  }
+
+  private static boolean isOwnShare(Caller caller, Link link) {
+    return link.recipient().isPresent()
+        && link.user().equals(caller.name())
+        && caller.limit().isEmpty();
+  }
+
+  private Paths shared(Caller caller, Paths request) {
+    List<Link> working = links.working(caller, fileLinks.to(readable(caller, request)));
+    return new Paths(request.bucket(), working.stream().map(Link::path).distinct().toList());
+  }
+
+  private UseOperations.Analysed analysed(Caller caller, UseOperations.OfFiles request) {
+    Map<String, Analysis> byKey = new HashMap<>();
+    for (KeyScope name :
+        readable(
+            caller,
+            new Paths(request.bucket(), request.keys().stream().map(ObjectKey::value).toList()))) {
+      versions
+          .current(name)
+          .findFirst()
+          .flatMap(file ->
+              name.folder() ? Optional.empty() : analyses.ofFile(caller, name.bucket(), file))
+          .ifPresent(analysis -> byKey.put(name.path(), analysis));
+    }
+    return new UseOperations.Analysed(byKey);
+  }
+
+  private List<KeyScope> readable(Caller caller, Paths request) {
+    return scopes(request).stream()
+        .filter(it -> rights.may(caller, Right.READ, it.bucket(), it.path()))
+        .toList();
+  }
+
+  static List<KeyScope> scopes(Paths request) {
+    if (request.paths().size() > MAX_PATHS) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE, "names: more than " + MAX_PATHS + ": send fewer at a time");
+    }
+    return request.paths().stream().map(path -> new KeyScope(request.bucket(), path)).toList();
+  }
+}

@@ -1,0 +1,121 @@
+package dev.millrace.files;
+
+import dev.millrace.client.operation.MoveOperations;
+import dev.millrace.client.operation.TrashOperations.Period;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.Versions;
+import dev.millrace.records.move.Move;
+import dev.millrace.records.move.MoveParticipant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Determines which of a folder's delete markers belong to its most recent deletion. Thread-safe.
+public final class FolderDeletions implements MoveParticipant {
+  /// The last deletion of each folder, keyed by `BUCKET/PREFIX`.
+  private static final Kind<Period> KIND =
+      new Kind<>("folder-deletion", Period.class, Kind.Access.NONE);
+
+  /// S3 clients and mounts delete a folder file by file. Deletes that are at most this far apart
+  /// count as one deletion.
+  private static final long PAUSE_MILLIS = 2000;
+
+  private final Records records;
+  private final Versions versions;
+
+  public FolderDeletions(Catalog catalog) {
+    this.records = new Records(catalog);
+    this.versions = new Versions(catalog);
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(KIND);
+  }
+
+  void note(KeyScope folder, Period period) {
+    if (folder.folder() && markers(folder).findAny().isPresent()) {
+      records.change(KIND.put(folder.toString(), period));
+    }
+  }
+
+  /// Returns the period of a folder's last deletion. The period is empty if the folder has no
+  /// deleted files.
+  Period last(KeyScope folder) {
+    Optional<Listed> newest = markers(folder).max(Comparator.comparingLong(Listed::createdMillis));
+    if (newest.isEmpty()) {
+      return new Period(1, 0);
+    }
+    long toMillis = newest.get().createdMillis();
+    return KeyScope.of(folder.bucket(), newest.get().key()).withAncestors().stream()
+        .flatMap(above -> records.get(KIND, above.toString()).stream())
+        .map(Row::value)
+        .filter(period -> period.contains(toMillis))
+        .findFirst()
+        .orElseGet(() -> new Period(afterLastPause(folder, toMillis), toMillis));
+  }
+
+  /// Returns when the last unbroken run of deletes began. Times are grouped into slots of one pause
+  /// each, so that memory use doesn't grow with the number of files.
+  private long afterLastPause(KeyScope folder, long toMillis) {
+    Map<Long, LongSummaryStatistics> slots =
+        markers(folder)
+            .collect(
+                Collectors.groupingBy(
+                    marker -> (toMillis - marker.createdMillis()) / PAUSE_MILLIS,
+                    TreeMap::new,
+                    Collectors.summarizingLong(Listed::createdMillis)));
+    long fromMillis = toMillis;
+    for (LongSummaryStatistics slot : slots.values()) {
+      if (fromMillis - slot.getMax() > PAUSE_MILLIS) {
+        break;
+      }
+      fromMillis = slot.getMin();
+    }
+    return fromMillis;
+  }
+
+  private Stream<Listed> markers(KeyScope folder) {
+    return versions
+        .list(folder, true, Optional.empty())
+        .filter(it -> it.current() && it.deleteMarker());
+  }
+
+  /// Forgets the deletions of a folder, and of those in it.
+  public void forget(KeyScope folder) {
+    if (folder.folder()) {
+      records.stream(KIND, folder.toString())
+          .forEach(row -> records.change(KIND.delete(row.key())));
+    }
+  }
+
+  @Override
+  public List<MoveOperations.Effect> plan(Move move) {
+    return List.of();
+  }
+
+  /// Moves the deletion records with their folders. Delete markers keep their times, so a folder
+  /// can still be restored under its new name.
+  @Override
+  public void finish(Move move) {
+    for (MoveOperations.Renamed rename : move.renames()) {
+      String from = rename.from().toString();
+      if (rename.from().folder()) {
+        for (Row<Period> row : records.all(KIND, from)) {
+          String to = rename.to() + row.key().substring(from.length());
+          records.change(
+              KIND.delete(row.key()), KIND.put(to, records.get(KIND, to).orElse(row).value()));
+        }
+      }
+    }
+  }
+}

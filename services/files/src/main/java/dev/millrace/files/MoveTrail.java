@@ -1,0 +1,116 @@
+package dev.millrace.files;
+
+import dev.millrace.model.KeyHistory;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.FormerName;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Versions;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// Follows files through the catalog's move records. It doesn't check permissions. Thread-safe.
+public record MoveTrail(Catalog catalog) {
+  /// Returns whether a file has ever been moved away from a name or out of a folder.
+  public boolean anyLeft(KeyScope scope) {
+    return FormerName.leaving(catalog::query, scope).findAny().isPresent();
+  }
+
+  /// Returns the current name of a version's file, following both whole-history moves and renames
+  /// by copying. Returns empty if the file hasn't moved or is deleted.
+  public Optional<KeyScope> livesAt(StoredVersion version) {
+    KeyScope first = KeyScope.of(version.bucket(), version.key());
+    KeyScope name = first;
+    VersionId id = version.id();
+    for (var move = next(name, id, 0);
+        move.isPresent();
+        move = next(name, id, move.get().sequence())) {
+      name = move.get().to();
+      id = move.get().copy().orElse(id);
+    }
+    if (name.equals(first)) {
+      return Optional.empty();
+    }
+    List<Listed> history = new Versions(catalog).history(name.bucket(), new ObjectKey(name.path()));
+    boolean lives =
+        !history.isEmpty()
+            && !history.getFirst().deleteMarker()
+            && new KeyHistory(history).trash().stream().map(Listed::version).noneMatch(id::equals);
+    return lives ? Optional.of(name) : Optional.empty();
+  }
+
+  private Optional<FormerName> next(KeyScope name, VersionId id, long afterSequence) {
+    return leaving(name)
+        .filter(it -> it.sequence() > afterSequence && it.versions().contains(id))
+        .findFirst();
+  }
+
+  /// Returns the current name of the history that a move transferred.
+  KeyScope destination(FormerName first) {
+    FormerName last = first;
+    for (var move = Optional.of(first); move.isPresent(); ) {
+      last = move.get();
+      long after = last.sequence();
+      move = leaving(last.to()).filter(it -> it.whole() && it.sequence() > after).findFirst();
+    }
+    return last.to();
+  }
+
+  /// Returns the names that entries had at a given time, for the entries that have since moved to
+  /// `name`. An entry created after that time maps to its original name.
+  Map<VersionId, KeyScope> formerNames(KeyScope name, long millis) {
+    Map<VersionId, KeyScope> names = new HashMap<>();
+    Set<KeyScope> asked = new HashSet<>();
+    var moves = new PriorityQueue<>(Comparator.comparingLong(FormerName::sequence).reversed());
+    Consumer<KeyScope> ask =
+        it -> {
+          if (asked.add(it)) {
+            arriving(it)
+                .filter(move -> move.whole() && move.timeMillis() > millis)
+                .forEach(moves::add);
+          }
+        };
+    ask.accept(name);
+    // Moves are undone newest first, so an entry's earliest move determines its name.
+    Map<VersionId, Long> earliest = new HashMap<>();
+    while (!moves.isEmpty()) {
+      FormerName move = moves.remove();
+      for (VersionId id : move.versions()) {
+        if (names.getOrDefault(id, name).equals(move.to())
+            && earliest.merge(id, move.sequence(), Math::min) == move.sequence()) {
+          names.put(id, move.from());
+          ask.accept(move.from());
+        }
+      }
+    }
+    names.values().removeIf(name::equals);
+    return names;
+  }
+
+  /// The moves away from exactly this key, oldest first.
+  Stream<FormerName> leaving(KeyScope name) {
+    return ofKey(FormerName.BY_OLD, name);
+  }
+
+  /// The moves to exactly this key, oldest first.
+  Stream<FormerName> arriving(KeyScope name) {
+    return ofKey(FormerName.BY_NEW, name);
+  }
+
+  private Stream<FormerName> ofKey(String kind, KeyScope name) {
+    return CatalogQuery.ListRecords.all(catalog::query, kind, name + "\0")
+        .map(it -> FormerName.decode(it.value()));
+  }
+}

@@ -1,0 +1,292 @@
+package dev.millrace.files;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.Limits;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.HistoryOperations;
+import dev.millrace.client.operation.HistoryOperations.Departure;
+import dev.millrace.client.operation.HistoryOperations.Forecast;
+import dev.millrace.client.operation.HistoryOperations.Foreseen;
+import dev.millrace.client.operation.HistoryOperations.MovedKeys;
+import dev.millrace.client.operation.HistoryOperations.OfMoves;
+import dev.millrace.client.operation.HistoryOperations.OfPast;
+import dev.millrace.client.operation.HistoryOperations.Past;
+import dev.millrace.client.operation.HistoryOperations.Pasts;
+import dev.millrace.client.operation.HistoryOperations.Write;
+import dev.millrace.client.operation.HistoryOperations.Writes;
+import dev.millrace.files.retention.RetentionForecast;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ContentTag;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.FormerName;
+import dev.millrace.model.catalog.HistoryGap;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.model.catalog.StoredRecord;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Handlers;
+import dev.millrace.records.Records;
+import dev.millrace.records.Versions;
+import dev.millrace.rights.accounts.RightCheck;
+import dev.millrace.wire.FeatureFormat;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+
+/// Implements the [HistoryOperations] that are used to plan a restore. Thread-safe. See
+/// `docs/design/files.md`.
+public final class NameHistories {
+  /// Concurrent lookups share a round trip to the catalog.
+  private static final int AT_ONCE = 32;
+
+  private final Catalog catalog;
+  private final Records records;
+  private final Versions versions;
+  private final MoveTrail trail;
+  private final RightCheck rights;
+  private final Clock clock;
+
+  public NameHistories(Catalog catalog, RightCheck rights, Clock clock) {
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+    this.versions = new Versions(catalog);
+    this.trail = new MoveTrail(catalog);
+    this.rights = rights;
+    this.clock = clock;
+  }
+
+  public void addTo(Handlers handlers) {
+    handlers.add(HistoryOperations.MOVED_KEYS, this::movedKeys);
+    handlers.add(HistoryOperations.PAST, this::pasts);
+    handlers.add(HistoryOperations.FORECAST, this::forecast);
+  }
+
+  private boolean reads(Caller caller, KeyScope name) {
+    return rights.may(caller, Right.READ, name.bucket(), name.path());
+  }
+
+  private String shown(Caller caller, KeyScope name) {
+    return reads(caller, name) ? name.toString() : "a location that you can't access";
+  }
+
+  private MovedKeys movedKeys(Caller caller, OfMoves request) {
+    String kind = request.arrivals() ? FormerName.BY_NEW : FormerName.BY_OLD;
+    String prefix = new KeyScope(request.bucket(), request.prefix()).toString();
+    // In a record key, the name is followed by a NUL character.
+    Optional<String> start = request.after().map(key -> request.bucket() + "/" + key + "\1");
+    return new MovedKeys(
+        Page.<StoredRecord>stream(last ->
+                catalog.query(
+                    new CatalogQuery.ListRecords(
+                        kind,
+                        prefix,
+                        last.map(StoredRecord::key).or(() -> start),
+                        Limits.PAGE_ENTRIES)))
+            .map(it -> FormerName.decode(it.value()))
+            .filter(it -> it.whole() && it.timeMillis() > request.sinceMillis())
+            .map(it -> request.arrivals() ? it.to() : it.from())
+            .filter(it -> reads(caller, it))
+            .map(it -> new ObjectKey(it.path()))
+            .distinct()
+            .limit(Limits.PAGE_ENTRIES)
+            .toList());
+  }
+
+  private Pasts pasts(Caller caller, OfPast request) {
+    long recordedMillis =
+        records.inForce(FeatureFormat.RELEASE_05)
+            ? gap(HistoryGap.UNRECORDED).map(HistoryGap::toMillis).orElse(0L)
+            : Long.MAX_VALUE;
+    return new Pasts(
+        HistoryOperations.requireBatch(request.keys()).stream()
+            .distinct()
+            .map(key -> KeyScope.of(request.bucket(), key))
+            .filter(name -> reads(caller, name))
+            .gather(
+                Gatherers.mapConcurrent(
+                    AT_ONCE,
+                    name ->
+                        Map.entry(
+                            name.path(),
+                            past(caller, name, request.sinceMillis(), recordedMillis))))
+            .filter(it -> !it.getValue().equals(Past.NONE))
+            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+  }
+
+  /// @param recordedMillis the time since which the catalog has recorded gaps in histories
+  private Past past(Caller caller, KeyScope name, long millis, long recordedMillis) {
+    List<Listed> history = history(name);
+    Map<VersionId, KeyScope> moved = trail.formerNames(name, millis);
+    Map<String, String> formerNames = new HashMap<>();
+    for (Listed entry : history) {
+      Optional.ofNullable(moved.get(entry.version()))
+          .ifPresent(from -> formerNames.put(entry.version().toString(), shown(caller, from)));
+    }
+    Map<String, HistoryGap> gaps = gaps(history, millis);
+    List<Listed> later = history.stream().takeWhile(it -> it.createdMillis() > millis).toList();
+    if (!later.isEmpty()
+        && history.stream().skip(later.size()).limit(1).allMatch(Listed::deleteMarker)) {
+      // There seems to have been no file at that time, but an unrecorded gap may precede the next
+      // entry.
+      Listed next = later.getLast();
+      String id = next.version().toString();
+      HistoryGap below = gaps.get(id);
+      long knownMillis = below == null ? next.storedMillis() : below.fromMillis();
+      if (millis < knownMillis && knownMillis < recordedMillis) {
+        boolean expires =
+            new RetentionForecast(catalog, bucket(name.bucket()), millis)
+                .endsVersionsOf(next.key());
+        gaps.put(expires ? id : HistoryGap.UNRECORDED, new HistoryGap(0, next.createdMillis()));
+      }
+    }
+    Optional<String> renamedFrom =
+        trail
+            .arriving(name)
+            .filter(it ->
+                !it.whole()
+                    && it.timeMillis() > millis
+                    && isFromBefore(it.versions().getFirst(), millis))
+            .filter(it ->
+                history.stream().anyMatch(entry -> it.copy().equals(Optional.of(entry.version()))))
+            .filter(it ->
+                versions
+                    .find(
+                        FormerName.present(
+                            catalog::query, ref(it.from(), it.versions().getFirst())))
+                    .isEmpty())
+            .map(it -> shown(caller, it.from()))
+            .findFirst();
+    boolean misdated =
+        !later.isEmpty()
+            && later.getLast().createdMillis() > clock.latestMillis() + Clock.TOLERANCE.toMillis();
+    return new Past(
+        formerNames, departure(caller, name, history, millis), gaps, renamedFrom, misdated);
+  }
+
+  /// Describes where the file that had a name at a given time has moved. A whole move takes all
+  /// entries of a key, so the first such move after that time took everything that existed then.
+  private Optional<Departure> departure(
+      Caller caller, KeyScope name, List<Listed> present, long millis) {
+    Optional<FormerName> move =
+        trail.leaving(name).filter(it -> it.whole() && it.timeMillis() > millis).findFirst();
+    return move.map(trail::destination)
+        .filter(to -> !to.equals(name))
+        .map(to -> {
+          List<Listed> there = history(to);
+          Map<VersionId, KeyScope> moved = trail.formerNames(to, millis);
+          Predicate<Listed> own = it -> name.equals(moved.get(it.version()));
+          Optional<Listed> then =
+              there.stream().filter(own).filter(it -> it.createdMillis() <= millis).findFirst();
+          List<Listed> above =
+              there.stream().takeWhile(it -> !then.equals(Optional.of(it))).toList();
+          // No gap is recorded for a version that was removed with its whole history, but its id
+          // shows when it was created.
+          boolean gone =
+              gaps(then.isPresent() ? above : above.stream().filter(own).toList(), millis)
+                      .values()
+                      .stream()
+                      .anyMatch(it -> it.contains(millis))
+                  || (there.stream().noneMatch(own)
+                      && moved.entrySet().stream()
+                          .anyMatch(it ->
+                              it.getValue().equals(name) && isFromBefore(it.getKey(), millis)));
+          Optional<Listed> file = then.filter(it -> !it.deleteMarker() && !gone);
+          boolean readable = reads(caller, to);
+          return new Departure(
+              shown(caller, to),
+              gone || file.isPresent(),
+              readable ? file.map(it -> it.in(to.bucket())) : Optional.empty(),
+              readable
+                  && file.isPresent()
+                  && present.stream()
+                      .limit(1)
+                      .map(ContentTag::of)
+                      .anyMatch(ContentTag.of(file.get())::equals),
+              above.stream()
+                  .filter(it -> readable && it.storedMillis() > millis)
+                  .map(Listed::version)
+                  .toList());
+        });
+  }
+
+  private static boolean isFromBefore(VersionId id, long millis) {
+    return IdSource.millis(id.value()) <= millis;
+  }
+
+  /// Returns the gaps that may extend past a given time. A gap ends before the entry that records
+  /// it, so only later entries need to be checked.
+  private Map<String, HistoryGap> gaps(List<Listed> history, long millis) {
+    Map<String, HistoryGap> gaps = new HashMap<>();
+    history.stream()
+        .filter(it -> it.createdMillis() > millis)
+        .map(it -> it.version().toString())
+        .forEach(id -> gap(id).ifPresent(gap -> gaps.put(id, gap)));
+    return gaps;
+  }
+
+  private Optional<HistoryGap> gap(String key) {
+    return catalog.query(new CatalogQuery.GetRecord(HistoryGap.KIND, key)).map(HistoryGap::decode);
+  }
+
+  private List<Listed> history(KeyScope name) {
+    return versions.history(name.bucket(), new ObjectKey(name.path()));
+  }
+
+  private static ObjectRef ref(KeyScope name, VersionId id) {
+    return new ObjectRef(name.bucket(), new ObjectKey(name.path()), Optional.of(id));
+  }
+
+  private Bucket bucket(BucketName name) {
+    return catalog.query(new CatalogQuery.GetBucket(name));
+  }
+
+  /// Predicts the consequences of writes. As when planning a move, only a caller who may make the
+  /// change learns who has access.
+  private Forecast forecast(Caller caller, Writes request) {
+    List<Write> writes =
+        HistoryOperations.requireBatch(request.writes()).stream()
+            .filter(it -> reads(caller, KeyScope.of(request.bucket(), it.key())))
+            .filter(it ->
+                rights.may(
+                    caller,
+                    it.source().isPresent() ? Right.WRITE : Right.DELETE,
+                    request.bucket(),
+                    it.key().value()))
+            .toList();
+    Set<Foreseen> entries = new LinkedHashSet<>();
+    if (!writes.isEmpty()) {
+      var forecast =
+          new WriteForecast(
+              catalog,
+              bucket(request.bucket()),
+              clock,
+              (what, name) -> entries.add(new Foreseen(what, name)));
+      for (Write write : writes) {
+        if (write.source().isEmpty()) {
+          forecast.delete(write.key());
+        }
+        Optional<KeyScope> origin = write.source().map(it -> KeyScope.of(it.bucket(), it.key()));
+        origin
+            .filter(it -> reads(caller, it))
+            .flatMap(_ -> write.source())
+            .flatMap(versions::find)
+            .ifPresent(it -> forecast.put(write.key(), List.of(it.stored()), origin));
+      }
+    }
+    entries.removeIf(it -> caller.limit().isPresent() && it.consequence().concernsAccess());
+    return new Forecast(List.copyOf(entries));
+  }
+}

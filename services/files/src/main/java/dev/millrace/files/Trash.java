@@ -1,0 +1,243 @@
+package dev.millrace.files;
+
+import static dev.millrace.records.Versions.unlessMissing;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.ChangePlan;
+import dev.millrace.client.operation.ChangePlan.Consequence;
+import dev.millrace.client.operation.LinkOperations;
+import dev.millrace.client.operation.TrashOperations;
+import dev.millrace.client.operation.TrashOperations.LinkCount;
+import dev.millrace.client.operation.TrashOperations.Purge;
+import dev.millrace.client.operation.TrashOperations.PurgePlan;
+import dev.millrace.client.operation.TrashOperations.Purged;
+import dev.millrace.client.operation.UseOperations.Paths;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyHistory;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.FeedOrigin;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Handlers;
+import dev.millrace.records.Versions;
+import dev.millrace.records.audit.Audit;
+import dev.millrace.rights.accounts.RightCheck;
+import dev.millrace.sharing.FileLinks;
+import dev.millrace.sharing.FileLinks.FileLink;
+import dev.millrace.sharing.Links;
+import java.util.Collections;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Optional;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// Implements [TrashOperations]. [KeyHistory#trash] defines which versions are in the trash.
+/// Thread-safe.
+public final class Trash {
+  private static final int BATCH_KEYS = 500;
+  private static final int AT_ONCE = 16;
+
+  private enum Outcome {
+    DESTROYED,
+    LOCKED
+  }
+
+  private final Catalog catalog;
+  private final Versions versions;
+  private final FileLinks fileLinks;
+  private final FolderDeletions deletions;
+  private final RightCheck rights;
+  private final Links links;
+  private final Audit audit;
+  private final Clock clock;
+
+  public Trash(Catalog catalog, RightCheck rights, Links links, Audit audit, Clock clock) {
+    this.clock = clock;
+    this.catalog = catalog;
+    this.versions = new Versions(catalog);
+    this.fileLinks = new FileLinks(catalog);
+    this.deletions = new FolderDeletions(catalog);
+    this.rights = rights;
+    this.links = links;
+    this.audit = audit;
+  }
+
+  public void addTo(Handlers handlers) {
+    handlers.add(TrashOperations.SUSPEND_LINKS, this::suspend);
+    handlers.add(TrashOperations.RESUME_LINKS, this::resume);
+    handlers.addAction(
+        TrashOperations.NOTE_DELETION,
+        (caller, it) ->
+            deletable(caller, it.folders()).forEach(folder -> deletions.note(folder, it.period())));
+    handlers.add(
+        TrashOperations.LAST_DELETION, (caller, it) -> deletions.last(deletable(caller, it)));
+    handlers.add(TrashOperations.PLAN_PURGE, this::plan);
+    handlers.add(TrashOperations.PURGE, this::purge);
+  }
+
+  private List<KeyScope> deletable(Caller caller, Paths paths) {
+    return FileUses.scopes(paths).stream().map(scope -> deletable(caller, scope)).toList();
+  }
+
+  private KeyScope deletable(Caller caller, KeyScope scope) {
+    rights.require(caller, Right.DELETE, scope.bucket(), scope.path());
+    return scope;
+  }
+
+  private LinkCount suspend(Caller caller, Paths paths) {
+    List<FileLink> affected = fileLinks.within(deletable(caller, paths));
+    List<LinkOperations.Link> working = links.working(caller, affected);
+    affected.forEach(fileLinks::suspend);
+    working.forEach(link -> note(caller, "suspend-link", link));
+    return new LinkCount(links.count(working));
+  }
+
+  /// Resumes suspended links. Restoring the last file of a folder completes the folder, so links to
+  /// a file's parent folders are included.
+  private LinkCount resume(Caller caller, Paths paths) {
+    List<KeyScope> scopes =
+        FileUses.scopes(paths).stream()
+            .map(it ->
+                rights.may(caller, Right.READ, it.bucket(), it.path()) ? it : deletable(caller, it))
+            .toList();
+    List<KeyScope> above =
+        scopes.stream().flatMap(it -> it.withAncestors().stream()).distinct().toList();
+    List<FileLink> suspended =
+        Stream.concat(fileLinks.within(scopes).stream(), fileLinks.to(above).stream())
+            .filter(FileLink::suspended)
+            .distinct()
+            .toList();
+    suspended.forEach(fileLinks::resume);
+    List<LinkOperations.Link> working = links.working(caller, suspended);
+    working.forEach(link -> note(caller, "resume-link", link));
+    return new LinkCount(links.count(working));
+  }
+
+  private void note(Caller caller, String action, LinkOperations.Link link) {
+    audit.record(caller, action, link.id() + " " + link.bucket() + "/" + link.path());
+  }
+
+  /// Checks the permissions for a purge. The responses contain keys, so read permission is required
+  /// too.
+  private void requirePurge(Caller caller, KeyScope scope) {
+    rights.requireDestroy(caller, scope.bucket(), scope.path());
+    rights.require(caller, Right.READ, scope.bucket(), scope.path());
+  }
+
+  private PurgePlan plan(Caller caller, Paths paths) {
+    var plan = new ChangePlan.Builder();
+    var deleted = new LongSummaryStatistics();
+    for (KeyScope scope : FileUses.scopes(paths)) {
+      requirePurge(caller, scope);
+      Bucket bucket = catalog.query(new CatalogQuery.GetBucket(scope.bucket()));
+      versions
+          .histories(scope, Optional.empty())
+          .filter(it -> !it.trash().isEmpty())
+          .forEach(history -> {
+            deleted.accept(deletedMillis(history));
+            if (isFile(history)) {
+              consequences(caller, bucket, history)
+                  .forEach(it -> plan.add(it, bucket.name() + "/" + history.key()));
+            }
+          });
+    }
+    return new PurgePlan(plan.build(), Math.max(0, deleted.getMax()));
+  }
+
+  private List<Consequence> consequences(Caller caller, Bucket bucket, KeyHistory history) {
+    if (!rights.may(caller, Right.DELETE, bucket.name(), history.key().value())) {
+      return List.of(Consequence.DENIED);
+    }
+    Consequence destroyed =
+        history.newest().deleteMarker() ? Consequence.DESTROYED : Consequence.DESTROYED_BENEATH;
+    if (!bucket.settings().objectLock()) {
+      return List.of(destroyed);
+    }
+    List<Consequence> ofVersions =
+        history.trash().stream()
+            .flatMap(it -> versions.find(it.in(bucket.name())).stream())
+            .map(it ->
+                it.stored().details().lock().holds(clock.earliestMillis(), false)
+                    ? Consequence.HELD
+                    : destroyed)
+            .distinct()
+            .toList();
+    return ofVersions.isEmpty() ? List.of(destroyed) : ofVersions;
+  }
+
+  private static boolean isFile(KeyHistory history) {
+    return !history.key().value().endsWith("/");
+  }
+
+  private static long deletedMillis(KeyHistory history) {
+    return history.trash().stream().mapToLong(Listed::storedMillis).max().orElseThrow();
+  }
+
+  private Purged purge(Caller caller, Purge request) {
+    KeyScope scope = request.scope();
+    requirePurge(caller, scope);
+    Page<KeyHistory> page = Page.first(versions.histories(scope, request.after()), BATCH_KEYS);
+    FeedOrigin origin = FeedOrigin.NONE.by(caller.name(), caller.address());
+    List<Outcome> outcomes =
+        page.entries().stream()
+            .filter(it -> !it.trash().isEmpty())
+            .filter(it ->
+                request
+                    .plannedMillis()
+                    .map(until -> deletedMillis(it) <= until)
+                    .orElse(it.newest().deleteMarker()))
+            .filter(it -> rights.may(caller, Right.DELETE, scope.bucket(), it.key().value()))
+            .gather(
+                Gatherers.mapConcurrent(
+                    AT_ONCE,
+                    it -> {
+                      Optional<Outcome> outcome =
+                          unlessMissing(() -> origin.call(() -> purge(caller, scope.bucket(), it)));
+                      return isFile(it) ? outcome : Optional.<Outcome>empty();
+                    }))
+            .flatMap(Optional::stream)
+            .toList();
+    if (page.last()) {
+      deletions.forget(scope);
+    }
+    return new Purged(
+        Collections.frequency(outcomes, Outcome.DESTROYED),
+        Collections.frequency(outcomes, Outcome.LOCKED),
+        page.last() ? Optional.empty() : Optional.of(page.entries().getLast().key().value()));
+  }
+
+  /// Destroys the trashed versions of one key. The delete marker goes last, so that no version
+  /// reappears. A concurrent restore or upload makes this fail with `INPUT_CHANGED`.
+  private Outcome purge(Caller caller, BucketName bucket, KeyHistory history) {
+    Outcome outcome = Outcome.DESTROYED;
+    for (Listed entry : history.trash().reversed()) {
+      if (entry.deleteMarker() && outcome == Outcome.LOCKED) {
+        continue;
+      }
+      try {
+        catalog.execute(
+            new CatalogCommand.IfCurrent<>(
+                bucket,
+                history.key(),
+                Optional.of(history.newest().version()),
+                new CatalogCommand.DestroyVersion(bucket, history.key(), entry.version())));
+        audit.record(caller, "destroy", entry.in(bucket).toString());
+      } catch (MillraceException e) {
+        if (e.code() != ErrorCode.OBJECT_LOCKED) {
+          throw e;
+        }
+        outcome = Outcome.LOCKED;
+      }
+    }
+    return outcome;
+  }
+}

@@ -1,0 +1,121 @@
+package dev.millrace.files;
+
+import dev.millrace.base.IdSource;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.AuditOperations.AuditEntry;
+import dev.millrace.client.operation.HistoryOperations;
+import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectVersion;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Handlers;
+import dev.millrace.records.Records;
+import dev.millrace.records.Versions;
+import dev.millrace.records.audit.Audit;
+import dev.millrace.records.audit.AuditSearch;
+import dev.millrace.rights.accounts.RightCheck;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Implements [HistoryOperations#AUTHORS] by searching the audit log. Entries are matched by
+/// version id, which doesn't change when a file is moved. Thread-safe. See decision 187.
+public record VersionAuthors(Catalog catalog, RightCheck rights, Audit audit) {
+  private static final String BY_LINK = "link-upload";
+
+  public void addTo(Handlers handlers) {
+    handlers.add(HistoryOperations.AUTHORS, this::authors);
+  }
+
+  private HistoryOperations.Authors authors(Caller caller, HistoryOperations.OfVersions request) {
+    List<ObjectVersion> versions =
+        HistoryOperations.requireBatch(request.versions()).stream()
+            .filter(it -> rights.may(caller, Right.READ, it.bucket(), it.key().value()))
+            .flatMap(it ->
+                Versions.unlessMissing(() -> catalog.query(new CatalogQuery.GetVersion(it)))
+                    .stream())
+            .sorted(Comparator.comparingLong(ObjectVersion::storedMillis))
+            .toList();
+    Map<String, String> authors = new HashMap<>();
+    if (!versions.isEmpty()) {
+      var log = new AuditSearch(new Records(catalog), audit, versions.getLast().storedMillis());
+      versions.forEach(
+          it -> author(it, log).ifPresent(name -> authors.put(it.id().toString(), name)));
+    }
+    return new HistoryOperations.Authors(authors);
+  }
+
+  private Optional<String> author(ObjectVersion version, AuditSearch log) {
+    return switch (version) {
+      case DeleteMarker marker -> deleter(marker, log);
+      case StoredVersion file -> writer(file, log);
+    };
+  }
+
+  private static Optional<String> writer(StoredVersion file, AuditSearch log) {
+    Optional<JobId> job = JobVersions.writer(file);
+    if (job.isPresent()) {
+      return Optional.of(
+          log.near(
+                  IdSource.millis(job.get().value()),
+                  it -> it.action().equals("run") && it.job().equals(job))
+              .map(it -> "a job of " + it.user())
+              .orElse("a job"));
+    }
+    String id = "@" + file.id();
+    String name = " " + file.bucket() + "/" + file.key();
+    return log.near(file.storedMillis(), it -> written(it).endsWith(id))
+        .map(AuditEntry::user)
+        .or(() ->
+            log.near(
+                    file.storedMillis(),
+                    it ->
+                        it.action().equals(BY_LINK)
+                            && it.subject().endsWith(name)
+                            && it.timeMillis() >= IdSource.millis(file.id().value()))
+                .map(_ -> "an upload link"));
+  }
+
+  private static String written(AuditEntry entry) {
+    return switch (entry.action()) {
+      case "put" -> entry.subject();
+      case "copy", "restore" -> entry.target().orElse("");
+      default -> "";
+    };
+  }
+
+  /// Finds who created a delete marker. For a move, the audit entry names the version below the
+  /// marker.
+  private Optional<String> deleter(DeleteMarker marker, AuditSearch log) {
+    String key = marker.key().value();
+    var below =
+        new ListRequest(
+            marker.bucket(),
+            key,
+            "",
+            true,
+            Optional.of(new ListRequest.Cursor(key, Optional.of(marker.id()))),
+            1);
+    List<String> ids =
+        Stream.concat(
+                Stream.of(marker.id()),
+                catalog.query(new CatalogQuery.ListObjects(below)).entries().stream()
+                    .filter(it -> it.key().equals(marker.key()) && !it.deleteMarker())
+                    .map(Listed::version))
+            .map(id -> "@" + id)
+            .toList();
+    return log.near(
+            marker.storedMillis(),
+            it -> it.action().equals("delete") && ids.stream().anyMatch(it.subject()::endsWith))
+        .map(AuditEntry::user);
+  }
+}

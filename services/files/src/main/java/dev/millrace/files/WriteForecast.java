@@ -1,0 +1,189 @@
+package dev.millrace.files;
+
+import dev.millrace.base.Clock;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.ChangePlan.Consequence;
+import dev.millrace.files.retention.RetentionForecast;
+import dev.millrace.files.retention.RetentionForecast.Version;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectDetails;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Stored;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Versions;
+import dev.millrace.rights.accounts.Readers;
+import dev.millrace.rights.s3.AccessRules;
+import dev.millrace.sharing.FileLinks;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Predicts the consequences of restoring or removing files in one bucket: what will expire, what
+/// will be locked, and who gains access. It doesn't check permissions or change anything. Not
+/// thread-safe.
+public final class WriteForecast {
+  private final Catalog catalog;
+  private final BucketName bucket;
+  private final long nowMillis;
+  private final RetentionForecast retention;
+  private final Map<KeyScope, List<String>> links;
+  private final boolean hasPolicy;
+  private final boolean replaces;
+  private final BiConsumer<Consequence, String> plan;
+  private @Nullable Readers readers;
+
+  public WriteForecast(
+      Catalog catalog, Bucket bucket, Clock clock, BiConsumer<Consequence, String> plan) {
+    this(catalog, bucket, clock, Optional.empty(), plan);
+  }
+
+  /// @param undoneMillis when undoing a deletion, its time. Only newer links count as new access
+  WriteForecast(
+      Catalog catalog,
+      Bucket bucket,
+      Clock clock,
+      Optional<Long> undoneMillis,
+      BiConsumer<Consequence, String> plan) {
+    this.catalog = catalog;
+    this.replaces = bucket.settings().replaces();
+    this.bucket = bucket.name();
+    this.nowMillis = clock.currentMillis();
+    this.retention = new RetentionForecast(catalog, bucket, nowMillis);
+    this.links = new FileLinks(catalog).giving(bucket.name(), nowMillis, undoneMillis.orElse(0L));
+    this.hasPolicy =
+        undoneMillis.isEmpty() && new AccessRules(catalog, clock).mayAdmitOthers(bucket.name());
+    this.plan = plan;
+  }
+
+  /// Adds the consequences of writing new versions of a key.
+  ///
+  /// @param added the new versions, newest first
+  /// @param origin where the file is already stored. People who can read it there gain nothing
+  public void put(ObjectKey key, List<Stored> added, Optional<KeyScope> origin) {
+    KeyScope name = KeyScope.of(bucket, key);
+    if (name.folder()) {
+      return;
+    }
+    retention.ofWrite(key, added.stream().map(it -> Version.of(it, nowMillis)).toList(), plan);
+    linksTo(name).forEach(it -> plan.accept(Consequence.GAINS, it));
+    if (!origin.equals(Optional.of(name))) {
+      addReaders(name, origin);
+      addPolicy();
+    }
+  }
+
+  /// Adds the consequences of copying a version. Links and people that can already read the source
+  /// gain nothing, but a link doesn't serve earlier versions, so restoring one does expose it.
+  void copy(ObjectRef source, ObjectKey key) {
+    KeyScope name = KeyScope.of(bucket, key);
+    KeyScope origin = KeyScope.of(source.bucket(), source.key());
+    var versions = new Versions(catalog);
+    if (retention.hasRules()) {
+      // A copy outlives an original that is subject to the same rules, so its expiry is no loss.
+      boolean beside = KeyPaths.parent(name.toString()).equals(KeyPaths.parent(origin.toString()));
+      versions
+          .find(source)
+          .ifPresent(it ->
+              retention.ofWrite(
+                  key,
+                  List.of(Version.of(it.stored(), nowMillis)),
+                  (what, text) -> {
+                    if (!beside || what != Consequence.EXPIRES) {
+                      plan.accept(what, text);
+                    }
+                  }));
+    }
+    if (replaces
+        && versions.history(bucket, key).stream()
+            .anyMatch(it -> it.nullVersion() && !it.deleteMarker())) {
+      plan.accept(Consequence.OVERWRITTEN, name.toString());
+    }
+    List<String> before = source.version().isEmpty() ? linksTo(origin).toList() : List.of();
+    linksTo(name)
+        .filter(it -> !before.contains(it))
+        .forEach(it -> plan.accept(Consequence.GAINS, it));
+    addReaders(name, Optional.of(origin));
+    addPolicy();
+  }
+
+  /// Adds the consequences of storing results that don't exist yet, in a file or anywhere in a
+  /// folder. Their size is unknown, so lifecycle rules that filter by size see an empty file.
+  ///
+  /// @param sources people who can read all of these gain nothing. If empty, everyone counts
+  void results(KeyScope target, List<KeyScope> sources) {
+    var key = new ObjectKey(target.folder() ? target.path() + "*" : target.path());
+    retention.ofWrite(
+        key,
+        List.of(
+            new Version(
+                Optional.empty(), false, 0, nowMillis, nowMillis, () -> ObjectDetails.NONE)),
+        plan);
+    links.entrySet().stream()
+        .filter(it -> it.getKey().covers(target) || target.covers(it.getKey()))
+        .flatMap(it -> it.getValue().stream())
+        .sorted()
+        .forEach(it -> plan.accept(Consequence.GAINS, it));
+    for (Caller person : readers().people()) {
+      boolean reads =
+          person.may(Right.READ, bucket, target.path())
+              || person.grants().stream()
+                  .filter(it -> target.folder() && it.prefix().startsWith(target.path()))
+                  .anyMatch(it -> person.may(Right.READ, bucket, it.prefix()));
+      if (reads
+          && (sources.isEmpty()
+              || !sources.stream()
+                  .allMatch(it -> person.may(Right.READ, it.bucket(), it.path())))) {
+        plan.accept(Consequence.GAINS, person.name());
+      }
+    }
+    addPolicy();
+  }
+
+  /// Adds the consequences of restoring a key from the trash. People with read permission gain
+  /// nothing, because they can read the trash too.
+  void undelete(ObjectKey key) {
+    retention.ofUndelete(key, plan);
+    linksTo(KeyScope.of(bucket, key)).forEach(it -> plan.accept(Consequence.GAINS, it));
+    addPolicy();
+  }
+
+  private void addReaders(KeyScope name, Optional<KeyScope> origin) {
+    List<String> before = origin.map(readers()::at).orElse(List.of());
+    readers().at(name).stream()
+        .filter(it -> !before.contains(it))
+        .forEach(it -> plan.accept(Consequence.GAINS, it));
+  }
+
+  private void addPolicy() {
+    if (hasPolicy) {
+      plan.accept(Consequence.GAINS, "anyone allowed by the policy or ACL of bucket " + bucket);
+    }
+  }
+
+  void delete(ObjectKey key) {
+    if (KeyScope.of(bucket, key).folder()) {
+      return;
+    }
+    retention.ofWrite(key, List.of(Version.markerAt(nowMillis)), plan);
+    linksTo(KeyScope.of(bucket, key)).forEach(it -> plan.accept(Consequence.LOSES, it));
+  }
+
+  private Stream<String> linksTo(KeyScope file) {
+    return file.withAncestors().stream().flatMap(it -> links.getOrDefault(it, List.of()).stream());
+  }
+
+  private Readers readers() {
+    if (readers == null) {
+      readers = Readers.of(catalog);
+    }
+    return readers;
+  }
+}

@@ -1,0 +1,132 @@
+package dev.millrace.files.copies;
+
+import dev.millrace.client.Admin;
+import dev.millrace.client.Files;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.FileOperations;
+import dev.millrace.client.operation.FileOperations.Cache;
+import dev.millrace.client.operation.FileOperations.Copies;
+import dev.millrace.client.operation.FileOperations.Holder;
+import dev.millrace.client.operation.FileOperations.Popularity;
+import dev.millrace.content.SharedReads;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Volume;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Handlers;
+import dev.millrace.wire.access.PartCalls;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// Implements [FileOperations#COPIES] and [FileOperations#LOST].
+public final class FileCopies {
+  private FileCopies() {}
+
+  /// Adds the handlers.
+  ///
+  /// @param files returns the file interface with a caller's permissions
+  /// @param admin the admin interface, without permission checks
+  public static void addTo(
+      Handlers handlers,
+      Function<Caller, Files> files,
+      Catalog catalog,
+      Supplier<Admin> admin,
+      SharedReads shared) {
+    handlers.add(
+        FileOperations.LOST,
+        (caller, request) ->
+            new FileOperations.Versions(files.apply(caller).lost(request.versions())));
+    handlers.add(
+        FileOperations.COPIES,
+        (caller, request) -> {
+          ObjectRef current = ObjectRef.current(request.bucket(), request.key());
+          ObjectRef version = files.apply(caller).stat(current).ref();
+          Optional<ClusterStatus> status = admin.get().cluster().status();
+          if (status.isEmpty()) {
+            return new Copies(1, 1, List.of());
+          }
+          return count(
+                  catalog.query(new CatalogQuery.LocateVersion(version)).volumes(),
+                  catalog.query(new CatalogQuery.GetBucket(request.bucket())).policy(),
+                  status.get())
+              .with(popularity(shared.spread(version), status.get()));
+        });
+  }
+
+  /// @param volumes the version's volumes; empty if its data is stored in the catalog
+  static Copies count(List<Volume> volumes, StoragePolicy policy, ClusterStatus status) {
+    List<NodeId> masters =
+        status.masters().stream().map(seat -> seat.master().id().node()).toList();
+    List<List<NodeId>> parts =
+        volumes.isEmpty()
+            ? List.of(masters)
+            : volumes.stream()
+                .map(it -> it.state() == Volume.State.LOST ? List.<NodeId>of() : it.members())
+                .toList();
+    List<Member> members = status.members();
+    long copies =
+        parts.stream()
+            .mapToLong(
+                part -> members.stream().filter(m -> isOn(m) && part.contains(m.id())).count())
+            .min()
+            .orElseThrow();
+    List<Holder> holders =
+        members.stream()
+            .filter(member -> parts.stream().anyMatch(part -> part.contains(member.id())))
+            .map(member ->
+                new Holder(
+                    member.labels().getOrDefault("machine", member.id().brief()), isOn(member)))
+            .sorted(Comparator.comparing(Holder::machine))
+            .toList();
+    Optional<Copies> stripes =
+        volumes.stream()
+            .filter(Volume::striped)
+            .map(row ->
+                new Copies(
+                    (int)
+                        members.stream()
+                            .filter(m -> isOn(m) && row.members().contains(m.id()))
+                            .count(),
+                    row.policy().members(),
+                    holders,
+                    row.policy().needed()))
+            .min(Comparator.comparingInt(it -> it.copies() - it.needed()));
+    if (stripes.isPresent() && stripes.get().copies() - stripes.get().needed() < copies) {
+      return stripes.get();
+    }
+    int wanted =
+        volumes.isEmpty()
+            ? masters.size()
+            : policy.target((int) status.domains()) - policy.needed() + 1;
+    return new Copies((int) copies, wanted, holders);
+  }
+
+  private static Optional<Popularity> popularity(PartCalls.Spread spread, ClusterStatus status) {
+    Map<NodeId, Long> bytes = SharedReads.cachedBytes(spread);
+    List<Cache> caches =
+        status.members().stream()
+            .filter(member -> bytes.containsKey(member.id()))
+            .map(member ->
+                new Cache(
+                    member.labels().getOrDefault("machine", member.id().brief()),
+                    bytes.getOrDefault(member.id(), 0L)))
+            .sorted(Comparator.comparing(Cache::machine))
+            .toList();
+    return spread.requests() > 0
+        ? Optional.of(new Popularity(spread.requests(), caches))
+        : Optional.empty();
+  }
+
+  private static boolean isOn(Member member) {
+    return member.liveness() != Liveness.LOST;
+  }
+}

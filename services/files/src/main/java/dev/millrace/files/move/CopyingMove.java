@@ -1,0 +1,70 @@
+package dev.millrace.files.move;
+
+import dev.millrace.client.Files;
+import dev.millrace.content.QuotaCheck;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.quota.StorageUse;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Versions;
+import dev.millrace.records.move.Move;
+import dev.millrace.records.move.MovedKey;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
+
+/// Moves keys in a cluster that is below format 10. It copies their current versions, updates the
+/// dependent records, and only then deletes the old names. After a failure, a file may exist under
+/// both names.
+final class CopyingMove {
+  /// The number of concurrent changes. Concurrent changes share one catalog commit.
+  private static final int AT_ONCE = 16;
+
+  private final Catalog catalog;
+  private final Files files;
+
+  CopyingMove(MoveParts parts, Move move) {
+    this.catalog = parts.catalog();
+    this.files = parts.guard().files(move.unchecked());
+  }
+
+  /// @param keys keys that all move to the same bucket
+  void run(List<SourceKey> keys, Consumer<List<MovedKey>> follow) {
+    List<SourceKey> live = keys.stream().filter(SourceKey::live).toList();
+    QuotaCheck.requireRoom(
+        catalog,
+        keys.getFirst().to().bucket(),
+        () ->
+            StorageUse.ofVersions(
+                live.stream().mapToLong(key -> key.newest().sizeBytes()).sum(), live.size()));
+    follow.accept(each(live, this::copy));
+    var _ =
+        each(
+            live,
+            key ->
+                files.delete(
+                    key.from().bucket(), key.newest().key(), Optional.of(key.newest().version())));
+  }
+
+  private MovedKey copy(SourceKey key) {
+    KeyScope to = key.to();
+    ObjectInfo copy =
+        files.copy(key.newest().in(key.from().bucket()), to.bucket(), new ObjectKey(to.path()));
+    return new MovedKey(key.from(), to, true, Map.of(key.newest().version(), copy.id()));
+  }
+
+  /// Applies a change to each key, skipping files that another request has changed or removed in
+  /// the meantime.
+  private static <T> List<T> each(List<SourceKey> keys, Function<SourceKey, T> change) {
+    return keys.stream()
+        .gather(
+            Gatherers.mapConcurrent(
+                AT_ONCE, key -> Versions.unlessMissing(() -> change.apply(key))))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+}

@@ -1,0 +1,77 @@
+package dev.millrace.files.move;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Failures;
+import dev.millrace.client.operation.MoveOperations.Effect;
+import dev.millrace.client.operation.MoveOperations.Renamed;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.records.Versions;
+import dev.millrace.records.move.Move;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+
+/// Extends a move and its plan to the results derived from its files, through any chain of rules.
+/// Thread-safe.
+record DerivedMoves(MoveParts parts) {
+  /// Limits the total size of a move's names, which must fit into one record.
+  private static final int NAME_BYTES = RecordChange.VALUE_BYTES / 2;
+
+  /// Returns the move extended with the results that can move too. The participants report the
+  /// other results in their plans.
+  Move addTo(Move move) {
+    List<Renamed> all = new ArrayList<>(move.renames());
+    long bytes = all.stream().mapToLong(DerivedMoves::bytes).sum();
+    for (int asked = 0; asked < all.size(); ) {
+      Move added =
+          with(move, all.subList(asked, all.size())).unchanged(new Versions(parts.catalog()));
+      asked = all.size();
+      Iterator<Renamed> results =
+          parts.participants().stream().flatMap(it -> it.derived(added)).iterator();
+      while (bytes < NAME_BYTES && results.hasNext()) {
+        Renamed result = results.next();
+        if (all.stream().noneMatch(it -> MovePrecheck.overlap(it, result))
+            && canMove(move, result)) {
+          all.add(result);
+          bytes += bytes(result);
+        }
+      }
+    }
+    return with(move, all);
+  }
+
+  private static long bytes(Renamed rename) {
+    return rename.toString().getBytes(UTF_8).length;
+  }
+
+  private static Move with(Move move, List<Renamed> renames) {
+    return new Move(move.caller(), renames, move.leaveRights(), move.skips(), move.cutoff());
+  }
+
+  /// Returns whether a result can be moved. One that can't, for example because it is locked,
+  /// doesn't prevent its file from moving.
+  private boolean canMove(Move move, Renamed result) {
+    return Failures.tolerating(
+        Failures.USER_ERRORS,
+        () ->
+            new MovePrecheck(move, parts.catalog(), parts.clock().earliestMillis(), true)
+                .add(result, false));
+  }
+
+  /// Adds the effects of the moves that this one will trigger later. The caller has no control over
+  /// those moves.
+  void foresee(Move move, Set<Effect> effects) {
+    parts.participants().stream()
+        .flatMap(it -> it.consequences(move))
+        .map(this::addTo)
+        .forEach(later -> {
+          parts.participants().stream()
+              .flatMap(it -> it.foresee(later).stream())
+              .map(it -> new Effect("result", it.outcome(), "For the results: " + it.text()))
+              .forEach(effects::add);
+          foresee(later, effects);
+        });
+  }
+}

@@ -1,0 +1,294 @@
+package dev.millrace.files.move;
+
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.operation.MoveOperations;
+import dev.millrace.client.operation.MoveOperations.Effect;
+import dev.millrace.client.operation.MoveOperations.Renamed;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.Missing;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.ObjectChecks;
+import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.quota.QuotaScope;
+import dev.millrace.model.quota.StorageUse;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Versions;
+import dev.millrace.records.move.Move;
+import dev.millrace.wire.catalog.QuotaRecords;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// Reads all keys of a move once, so that an impossible move is rejected before anything has
+/// changed. Not thread-safe.
+final class MovePrecheck {
+  private static final int MAX_RENAMES = 1000;
+  private static final int NAMED_CONFLICTS = 100;
+  private static final int NAMED_JOINS = 10;
+
+  private final Move move;
+  private final Catalog catalog;
+  private final Versions versions;
+  private final long nowMillis;
+  private final boolean withHistories;
+  private final List<KeyScope> conflicts = new ArrayList<>();
+  private final Map<QuotaScope, StorageUse> growth = new HashMap<>();
+  private Optional<KeyScope> merged = Optional.empty();
+  private final List<KeyScope> joins = new ArrayList<>();
+  private final List<KeyScope> onlyTrash = new ArrayList<>();
+  private long joinCount;
+  private boolean occupied;
+  private long conflictCount;
+  private long files;
+  private long sizeBytes;
+  private long untilMillis;
+
+  /// @param withHistories false when only the current versions will be copied
+  MovePrecheck(Move move, Catalog catalog, long nowMillis, boolean withHistories) {
+    this.move = move;
+    this.catalog = catalog;
+    this.versions = new Versions(catalog);
+    this.nowMillis = nowMillis;
+    this.withHistories = withHistories;
+  }
+
+  /// Rejects source and destination names that are never valid for a move. It doesn't read the
+  /// catalog.
+  static void checkNames(List<Renamed> renames) {
+    if (renames.isEmpty() || renames.size() > MAX_RENAMES) {
+      throw MillraceException.invalid(
+          "move: it contains %s items: select 1 to %s, or their folder"
+              .formatted(renames.size(), MAX_RENAMES));
+    }
+    for (int i = 0; i < renames.size(); i++) {
+      Renamed one = renames.get(i);
+      checkName(one.from(), one.to());
+      for (Renamed other : renames.subList(0, i)) {
+        if (overlap(one, other)) {
+          throw invalid(
+              one.from(),
+              "its source or destination overlaps with another item in this move: move it separately");
+        }
+      }
+    }
+  }
+
+  private static void checkName(KeyScope from, KeyScope to) {
+    if (from.folder() != to.folder()) {
+      throw invalid(to, "only one of the two names is a folder: end both with '/', or neither");
+    }
+    if (from.covers(to)) {
+      throw invalid(
+          from,
+          from.folder()
+              ? "a folder can’t be moved into itself: choose another name"
+              : "it already has this name: choose another name");
+    }
+    if (to.bucket().system()
+        || (from.bucket().system() && !from.bucket().equals(BucketName.RESULTS))) {
+      throw invalid(
+          to.bucket().system() ? to : from,
+          "this bucket is reserved for Millrace: copy the files instead");
+    }
+  }
+
+  /// Whether two renames have a key in common.
+  static boolean overlap(Renamed one, Renamed other) {
+    return Stream.of(one.from(), one.to())
+        .anyMatch(name ->
+            Stream.of(other.from(), other.to()).anyMatch(it -> it.covers(name) || name.covers(it)));
+  }
+
+  static MillraceException invalid(KeyScope what, String why) {
+    return MillraceException.invalid(Text.printable(what.toString()) + ": " + why);
+  }
+
+  /// Checks one rename. Fails with `NO_SUCH_BUCKET`, `NO_SUCH_KEY`, `INVALID_KEY`, or any error
+  /// that [ObjectCommand.Move] would raise.
+  ///
+  /// @param asked false for a rename that was added automatically, whose files aren't counted
+  void add(Renamed rename, boolean asked) {
+    Bucket source = catalog.query(new CatalogQuery.GetBucket(rename.from().bucket()));
+    Bucket target = catalog.query(new CatalogQuery.GetBucket(rename.to().bucket()));
+    boolean taken = versions.current(rename.to()).findAny().isPresent();
+    occupied |= taken;
+    boolean vacant = versions.isVacant(rename.to());
+    if (!vacant
+        && rename.to().folder()
+        && versions.current(rename.to()).allMatch(Listed::folderMarker)) {
+      onlyTrash.add(rename.to());
+    }
+    if (asked && taken && rename.to().folder() && merged.isEmpty()) {
+      merged = Optional.of(rename.to());
+    }
+    Iterator<List<SourceKey>> pages =
+        SourceKey.of(versions, rename, Optional.empty())
+            .gather(Gatherers.windowFixed(Limits.PAGE_ENTRIES))
+            .iterator();
+    // A file may have been moved away or destroyed since its preview.
+    if (!pages.hasNext() && !(asked && move.cutoff().isPresent())) {
+      throw Missing.object(source.name(), rename.from().path());
+    }
+    StorageUse use = StorageUse.NONE;
+    while (pages.hasNext()) {
+      List<SourceKey> keys = new ArrayList<>(pages.next());
+      keys.removeAll(SourceKey.changed(versions, move, keys));
+      for (SourceKey key : keys) {
+        check(key, source, target);
+        use = use.plus(count(key, asked));
+      }
+      if (taken) {
+        findConflicts(keys);
+      }
+      if (!vacant) {
+        findJoins(keys);
+      }
+    }
+    if (withHistories && !source.equals(target)) {
+      charge(target.name(), use);
+      charge(source.name(), use.negated());
+    }
+  }
+
+  private void check(SourceKey key, Bucket source, Bucket target) {
+    if (key.rename().from().covers(key.to())) {
+      throw invalid(
+          key.from(), "its destination is inside the folder being moved: rename that folder first");
+    }
+    if (!withHistories) {
+      return;
+    }
+    if (key.history().size() > ObjectCommand.Move.VERSIONS) {
+      throw ObjectChecks.historyTooLong(key.from());
+    }
+    if (target.settings().versioning() == BucketSettings.Versioning.OFF
+        && (key.history().size() > 1 || !key.live())) {
+      throw ObjectChecks.historyRefused(key.from(), target.name());
+    }
+    if (source.settings().objectLock()) {
+      key.history().stream()
+          .flatMap(entry -> versions.find(entry.in(source.name())).stream())
+          .forEach(version -> ObjectChecks.requireMovable(version, nowMillis));
+    }
+  }
+
+  /// Adds a key to the totals, and returns how much quota its history uses.
+  private StorageUse count(SourceKey key, boolean asked) {
+    if (asked && key.isFile()) {
+      files++;
+      sizeBytes += key.newest().sizeBytes();
+    }
+    key.history().forEach(entry -> untilMillis = Math.max(untilMillis, entry.storedMillis()));
+    return key.history().stream()
+        .filter(entry -> !entry.deleteMarker())
+        .map(entry -> StorageUse.ofVersions(entry.sizeBytes(), 1))
+        .reduce(StorageUse.NONE, StorageUse::plus);
+  }
+
+  private void findConflicts(List<SourceKey> keys) {
+    List<Optional<Listed>> occupants = SourceKey.occupants(versions, keys);
+    for (int i = 0; i < keys.size(); i++) {
+      if (keys.get(i).conflictsWith(occupants.get(i)) && ++conflictCount <= NAMED_CONFLICTS) {
+        conflicts.add(keys.get(i).to());
+      }
+    }
+  }
+
+  private void findJoins(List<SourceKey> keys) {
+    for (KeyScope name :
+        SourceKey.joins(
+            versions, keys.stream().filter(it -> withHistories || it.live()).toList())) {
+      if (++joinCount <= NAMED_JOINS) {
+        joins.add(name);
+      }
+    }
+  }
+
+  /// Returns warnings about deleted files at the destinations, which the user can't see.
+  List<Effect> effects() {
+    List<String> texts = new ArrayList<>();
+    if (joinCount > 0) {
+      texts.add(
+          "The version histories of a deleted file and another file will be merged at %s%s. Anyone who can read one will see the other as an earlier version. Choose another name to keep them separate."
+              .formatted(
+                  joins.stream().map(KeyScope::toString).collect(Collectors.joining(", ")),
+                  joinCount > joins.size() ? " and " + (joinCount - joins.size()) + " more" : ""));
+    }
+    for (KeyScope folder : onlyTrash) {
+      texts.add(
+          folder
+              + " looks empty, but contains deleted files. They will be merged with this folder’s deleted files, and will move with it in future.");
+    }
+    return texts.stream()
+        .map(text -> new Effect("history", MoveOperations.Outcome.DIFFERS, Text.printable(text)))
+        .toList();
+  }
+
+  private void charge(BucketName bucket, StorageUse change) {
+    QuotaScope scope = QuotaScope.of(bucket);
+    growth.merge(scope, change, StorageUse::plus);
+    new QuotaRecords(catalog::query)
+        .quota(scope)
+        .maker()
+        .ifPresent(maker -> growth.merge(maker, change, StorageUse::plus));
+  }
+
+  /// Fails with `QUOTA_EXCEEDED` if the move would run out of quota halfway.
+  void requireRoom() {
+    var quotas = new QuotaRecords(catalog::query);
+    growth.forEach(
+        (scope, change) -> quotas.quota(scope).require(scope, quotas.use(scope), change));
+  }
+
+  /// Rejects the move if it would merge folders, hit a conflict or join histories, and the request
+  /// doesn't say how to handle that.
+  void requireAnswers(MoveOperations.Request request) {
+    if (merged.isPresent() && !request.merge()) {
+      throw invalid(merged.get(), "it already exists: choose another name, or merge the folders");
+    }
+    if (conflictCount > 0 && request.onConflict().isEmpty()) {
+      throw invalid(
+          conflicts.getFirst(),
+          "it already exists"
+              + (conflictCount > 1 ? ", as do " + (conflictCount - 1) + " more" : "")
+              + (merged.isPresent()
+                  ? ": choose whether to skip or replace such files"
+                  : ": choose another name"));
+    }
+    if (joinCount > 0 && !request.joinHistories()) {
+      throw invalid(
+          joins.getFirst(),
+          "this would merge the version histories of a deleted file and another file: choose another name, or confirm the merge");
+    }
+  }
+
+  MoveOperations.Plan plan(List<MoveOperations.Effect> effects) {
+    return new MoveOperations.Plan(
+        files, sizeBytes, merged.isPresent(), conflictCount, List.copyOf(conflicts), effects);
+  }
+
+  MoveOrder order(MoveOperations.Request request) {
+    return new MoveOrder(
+        move.caller().id(),
+        move.caller().address(),
+        move.renames(),
+        request.onConflict(),
+        move.leaveRights(),
+        untilMillis,
+        occupied,
+        request.renames().size(),
+        move.cutoff());
+  }
+}

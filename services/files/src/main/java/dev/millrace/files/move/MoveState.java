@@ -1,0 +1,58 @@
+package dev.millrace.files.move;
+
+import dev.millrace.client.operation.MoveOperations.Progress;
+import dev.millrace.records.Kind;
+import java.util.Optional;
+
+/// The progress of a [MoveOrder], stored under the same id. Each step replaces this record in the
+/// same commit that moves its keys, so two gateways can't both take the same step.
+///
+/// @param next the index of the rename in progress
+/// @param after the last finished key of that rename
+record MoveState(
+    String account,
+    int next,
+    Optional<String> after,
+    Progress progress,
+    Optional<Long> endedMillis) {
+  static final Kind<MoveState> KIND = new Kind<>("move-state", MoveState.class, Kind.Access.NONE);
+
+  boolean begun() {
+    return next > 0 || after.isPresent();
+  }
+
+  MoveState at(int rename, Optional<String> key) {
+    return new MoveState(account, rename, key, progress, endedMillis);
+  }
+
+  MoveState plus(long movedFiles, long leftFiles, Optional<String> problem) {
+    return with(movedFiles, leftFiles, progress.problem().or(() -> problem), endedMillis);
+  }
+
+  /// Returns the state after a failure that affects all remaining files.
+  MoveState stopped(int renames, String why) {
+    long rest = Math.max(0, progress.totalFiles() - progress.files() - progress.leftFiles());
+    return with(0, rest, Optional.of(why), endedMillis).at(renames, Optional.empty());
+  }
+
+  MoveState ended(long nowMillis) {
+    return with(0, 0, progress.problem(), Optional.of(nowMillis)).at(next, Optional.empty());
+  }
+
+  private MoveState with(long moved, long left, Optional<String> problem, Optional<Long> end) {
+    return new MoveState(
+        account,
+        next,
+        after,
+        new Progress(
+            progress.id(),
+            end.isPresent(),
+            progress.files() + moved,
+            progress.totalFiles(),
+            progress.leftFiles() + left,
+            progress.links(),
+            progress.suspendedLinks(),
+            problem),
+        end);
+  }
+}

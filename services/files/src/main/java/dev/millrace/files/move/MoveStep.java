@@ -1,0 +1,306 @@
+package dev.millrace.files.move;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.MoveOperations.OnConflict;
+import dev.millrace.client.operation.MoveOperations.Renamed;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.FeedOrigin;
+import dev.millrace.model.catalog.KeyMove;
+import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.Versions;
+import dev.millrace.records.move.Move;
+import dev.millrace.records.move.MoveParticipant;
+import dev.millrace.records.move.MovedKey;
+import dev.millrace.wire.FeatureFormat;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// One step of a move. It moves the next batch of keys in a single commit, together with their
+/// dependent records and the new [MoveState]. Every file therefore has exactly one name at all
+/// times, and any gateway can take the next step. Not thread-safe.
+final class MoveStep {
+  /// Limits the size of a batch, because a larger command would delay other writers.
+  private static final int KEYS = 500;
+
+  private static final int VERSIONS = 5000;
+
+  /// The number of attempts for a single key that others keep changing.
+  private static final int ATTEMPTS = 20;
+
+  private static final int NAMED_FILES = 10;
+
+  private final MoveParts parts;
+  private final Records records;
+  private final Versions versions;
+  private final MoveOrder order;
+  private final Row<MoveState> row;
+
+  MoveStep(MoveParts parts, Records records, MoveOrder order, Row<MoveState> row) {
+    this.parts = parts;
+    this.records = records;
+    this.versions = new Versions(parts.catalog());
+    this.order = order;
+    this.row = row;
+  }
+
+  /// Returns false when another gateway has taken this step.
+  boolean run() {
+    MoveState state = row.value();
+    Optional<Caller> caller = parts.callers().apply(order.account());
+    Move move = order.by(caller.orElseGet(() -> Caller.anonymous("")).from(order.address()));
+    try {
+      if (state.next() >= order.renames().size()) {
+        MoveState last = state;
+        for (MoveParticipant participant : parts.participants()) {
+          last = last.plus(0, 0, refusal(() -> participant.finish(move)));
+        }
+        records.change(
+            MoveState.KIND.replace(row, last.ended(parts.clock().currentMillis())),
+            MoveOrder.KIND.delete(row.key()));
+      } else if (caller.isEmpty()) {
+        stop(
+            "move: the account that started it can no longer sign in: move the remaining files again");
+      } else {
+        advance(move);
+      }
+      return true;
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.PRECONDITION_FAILED || !isOutdated()) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  /// Runs a participant's hook, and returns the reason if it refuses. A refusal ends the move,
+  /// which would otherwise be retried forever.
+  private static Optional<String> refusal(Runnable hook) {
+    try {
+      hook.run();
+      return Optional.empty();
+    } catch (MillraceException e) {
+      if (e.code().kind() != ErrorCode.Kind.USER || e.code() == ErrorCode.PRECONDITION_FAILED) {
+        throw e;
+      }
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private boolean isOutdated() {
+    return !records.get(MoveState.KIND, row.key()).equals(Optional.of(row));
+  }
+
+  private void stop(String why) {
+    records.change(MoveState.KIND.replace(row, row.value().stopped(order.renames().size(), why)));
+  }
+
+  /// Moves the next batch. If the batch is rejected, it is halved until the responsible key is
+  /// found.
+  private void advance(Move move) {
+    Optional<String> refused =
+        row.value().begun()
+            ? Optional.empty()
+            : refusal(() -> parts.participants().forEach(it -> it.begin(move)));
+    if (refused.isPresent()) {
+      stop(refused.get());
+      return;
+    }
+    int limit = KEYS;
+    for (int attempt = 1; ; attempt++) {
+      var batch = new Batch(move, limit);
+      try {
+        batch.commit(order.occupied() || attempt > 1);
+        return;
+      } catch (MillraceException e) {
+        boolean changed =
+            e.code() == ErrorCode.INPUT_CHANGED || e.code() == ErrorCode.PRECONDITION_FAILED;
+        if (e.code().kind() != ErrorCode.Kind.USER
+            || (e.code() == ErrorCode.PRECONDITION_FAILED && isOutdated())) {
+          throw e;
+        }
+        String why = String.valueOf(e.getMessage());
+        if (e.code() == ErrorCode.QUOTA_EXCEEDED || e.code() == ErrorCode.NO_SUCH_BUCKET) {
+          stop(why);
+          return;
+        }
+        if (batch.keys.size() <= 1 && !(changed && attempt < ATTEMPTS)) {
+          long files = batch.keys.stream().filter(this::counts).count();
+          records.change(MoveState.KIND.replace(row, batch.next.plus(0, files, Optional.of(why))));
+          return;
+        }
+        limit = Math.max(1, batch.keys.size() / 2);
+      }
+    }
+  }
+
+  private boolean counts(SourceKey key) {
+    return key.isFile() && order.renames().indexOf(key.rename()) < order.asked();
+  }
+
+  /// The next keys to move, which all have the same source bucket and the same destination bucket.
+  private final class Batch {
+    private final Move move;
+    private final List<SourceKey> keys = new ArrayList<>();
+    private MoveState next = row.value();
+
+    Batch(Move move, int limit) {
+      this.move = move;
+      int versionCount = 0;
+      while (next.next() < order.renames().size() && joins(order.renames().get(next.next()))) {
+        Renamed rename = order.renames().get(next.next());
+        for (var rest = SourceKey.of(versions, rename, next.after()).iterator(); rest.hasNext(); ) {
+          SourceKey key = rest.next();
+          versionCount += key.history().size();
+          if (!keys.isEmpty() && (keys.size() == limit || versionCount > VERSIONS)) {
+            return;
+          }
+          keys.add(key);
+          next = next.at(next.next(), Optional.of(key.newest().key().value()));
+        }
+        next = next.at(next.next() + 1, Optional.empty());
+      }
+    }
+
+    private boolean joins(Renamed rename) {
+      return keys.isEmpty()
+          || (keys.getFirst().rename().from().bucket().equals(rename.from().bucket())
+              && keys.getFirst().rename().to().bucket().equals(rename.to().bucket()));
+    }
+
+    /// @param mayConflict whether to check the destinations for existing files first. The catalog
+    ///   checks them in any case
+    void commit(boolean mayConflict) {
+      List<Optional<Listed>> occupants =
+          mayConflict
+              ? SourceKey.occupants(versions, keys)
+              : Collections.nCopies(keys.size(), Optional.empty());
+      Map<SourceKey, Optional<Listed>> moving = new LinkedHashMap<>();
+      Set<SourceKey> changed = SourceKey.changed(versions, move, keys);
+      MoveState after = next.plus(0, 0, skipped(changed));
+      for (int i = 0; i < keys.size(); i++) {
+        SourceKey key = keys.get(i);
+        int files = counts(key) ? 1 : 0;
+        if (changed.contains(key)) {
+          after = after.plus(0, files, Optional.empty());
+        } else if (key.history().getLast().storedMillis() > order.untilMillis()) {
+          after = after.plus(0, files, problem(key, "it was stored after the move had begun"));
+        } else if (key.conflictsWith(occupants.get(i))
+            && !order.onConflict().equals(Optional.of(OnConflict.REPLACE))) {
+          after =
+              after.plus(
+                  0,
+                  files,
+                  move.skips()
+                      ? Optional.empty()
+                      : problem(key, "another file has taken its new name"));
+        } else if (move.skips() && mayConflict && key.belongsToSkippedReport(versions)) {
+          after = after.plus(0, files, Optional.empty());
+        } else if (key.to().path().isEmpty()) {
+          deleteMarker(key);
+        } else {
+          moving.put(key, occupants.get(i));
+          after = after.plus(files, 0, Optional.empty());
+        }
+      }
+      RecordChange state = MoveState.KIND.replace(row, after);
+      if (moving.isEmpty()) {
+        records.change(state);
+      } else if (records.inForce(FeatureFormat.MOVES)) {
+        moveWhole(moving, state);
+      } else if (mayConflict) {
+        new CopyingMove(parts, move)
+            .run(List.copyOf(moving.keySet()), moved -> records.change(changes(moved, state)));
+      } else {
+        commit(true);
+      }
+    }
+
+    private static Optional<String> skipped(Set<SourceKey> changed) {
+      if (changed.isEmpty()) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          changed.stream()
+              .map(it -> Text.printable(it.from().toString()))
+              .sorted()
+              .limit(NAMED_FILES)
+              .collect(
+                  Collectors.joining(
+                      ", ",
+                      "Skipped because the file or its destination changed after the preview: ",
+                      changed.size() > NAMED_FILES ? " and others" : "")));
+    }
+
+    private static Optional<String> problem(SourceKey key, String why) {
+      return key.isFile()
+          ? Optional.of(
+              "%s: %s: move it again if you want to include it"
+                  .formatted(Text.printable(key.from().toString()), why))
+          : Optional.empty();
+    }
+
+    /// Deletes the marker of a folder that becomes the root of a bucket, which needs no marker.
+    private void deleteMarker(SourceKey key) {
+      if (key.live() && key.newest().folderMarker()) {
+        var _ =
+            parts
+                .catalog()
+                .execute(
+                    new CatalogCommand.AddDeleteMarker(
+                        key.from().bucket(), key.newest().key(), newId()));
+      }
+    }
+
+    private void moveWhole(Map<SourceKey, Optional<Listed>> moving, RecordChange state) {
+      List<KeyMove> wholes = new ArrayList<>();
+      List<MovedKey> moved = new ArrayList<>();
+      moving.forEach((key, occupant) -> {
+        KeyScope to = key.to();
+        wholes.add(
+            new KeyMove.Whole(
+                key.newest().key(),
+                new ObjectKey(to.path()),
+                key.newest().version(),
+                occupant.map(it -> new KeyMove.Replaced(it.version(), newId()))));
+        moved.add(new MovedKey(key.from(), to, key.live(), Map.of()));
+      });
+      BucketName target = moved.getFirst().to().bucket();
+      var command = new ObjectCommand.Move(moved.getFirst().from().bucket(), target, wholes);
+      Caller caller = move.caller();
+      FeedOrigin.NONE
+          .by(caller.name(), caller.address())
+          .run(() -> records.change(changes(moved, state), command));
+      moving.values().stream()
+          .flatMap(Optional::stream)
+          .filter(it -> !it.folderMarker())
+          .forEach(it -> parts.audit().record(caller, "delete", it.in(target).toString()));
+    }
+
+    private List<RecordChange> changes(List<MovedKey> moved, RecordChange state) {
+      List<RecordChange> changes = new ArrayList<>(List.of(state));
+      parts.participants().forEach(it -> changes.addAll(it.follow(move, moved)));
+      return changes;
+    }
+
+    private VersionId newId() {
+      return new VersionId(parts.ids().timeOrdered());
+    }
+  }
+}

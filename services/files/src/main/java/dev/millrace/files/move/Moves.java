@@ -1,0 +1,371 @@
+package dev.millrace.files.move;
+
+import static dev.millrace.client.s3.S3Action.GET_OBJECT_TAGGING;
+import static dev.millrace.client.s3.S3Action.TAG_NEW_OBJECT;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.MoveOperations;
+import dev.millrace.client.operation.MoveOperations.Effect;
+import dev.millrace.client.operation.MoveOperations.Moved;
+import dev.millrace.client.operation.MoveOperations.OnConflict;
+import dev.millrace.client.operation.MoveOperations.Outcome;
+import dev.millrace.client.operation.MoveOperations.Plan;
+import dev.millrace.client.operation.MoveOperations.Progress;
+import dev.millrace.client.operation.MoveOperations.Renamed;
+import dev.millrace.client.operation.MoveOperations.Request;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.duty.DutyRun;
+import dev.millrace.records.Handlers;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.Versions;
+import dev.millrace.records.audit.Event;
+import dev.millrace.records.move.Move;
+import dev.millrace.records.move.MoveParticipant;
+import dev.millrace.rights.accounts.DenyCheck;
+import dev.millrace.rights.accounts.RightCheck;
+import dev.millrace.wire.FeatureFormat;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Implements the operations that move files and folders. A request works on its move for up to a
+/// second, so a small move finishes within the request. [Duty#MOVES] finishes moves that no request
+/// is advancing. Thread-safe. See decision 137.
+public final class Moves {
+  private static final Duration SLICE = Duration.ofSeconds(1);
+  private static final Duration RETENTION = Duration.ofMinutes(10);
+
+  /// The format of [Moved#next]: the move's id, and the number of files reported so far.
+  private static final Pattern NEXT = Pattern.compile("move:([0-9a-f]{32}):(\\d{1,18})");
+
+  private final MoveParts parts;
+  private final Records records;
+  private final Versions versions;
+  private final DerivedMoves derived;
+
+  /// The move states that the last run of the background task saw.
+  private volatile Set<Row<MoveState>> seen = Set.of();
+
+  public Moves(MoveParts parts) {
+    this.parts = parts;
+    this.records = new Records(parts.catalog());
+    this.versions = new Versions(parts.catalog());
+    this.derived = new DerivedMoves(parts);
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(MoveOrder.KIND, MoveState.KIND);
+  }
+
+  /// The renames of the moves that are under way.
+  public static List<Renamed> pending(Records records) {
+    return records.stream(MoveOrder.KIND, "")
+        .flatMap(row -> row.value().renames().stream())
+        .toList();
+  }
+
+  public void addTo(Handlers handlers) {
+    handlers.add(MoveOperations.PLAN, this::plan);
+    handlers.add(MoveOperations.START, this::start);
+    handlers.add(MoveOperations.ADVANCE, (caller, move) -> advance(caller, move.id()));
+    handlers.add(MoveOperations.MOVE, this::moveOne);
+  }
+
+  /// Performs a move for the store's own purposes, without permission checks, and waits for it to
+  /// finish. Folders are merged, and a file whose new name is taken is skipped. Fails with
+  /// `NO_SUCH_KEY` if a source has no versions.
+  public Progress moveNow(Caller caller, List<Renamed> renames) {
+    Progress progress =
+        begin(caller, new Request(renames, true, Optional.of(OnConflict.SKIP), false));
+    while (!progress.done()) {
+      progress = advance(caller, progress.id());
+    }
+    return progress;
+  }
+
+  private Plan plan(Caller caller, Request request) {
+    requireRights(caller, request);
+    Move move = withCompanions(caller, request);
+    MovePrecheck precheck = precheck(move, request);
+    Set<Effect> effects = new LinkedHashSet<>(effects(move));
+    effects.addAll(precheck.effects());
+    derived.foresee(move, effects);
+    return precheck.plan(List.copyOf(effects));
+  }
+
+  private Progress start(Caller caller, Request request) {
+    requireRights(caller, request);
+    return begin(caller, request);
+  }
+
+  private void requireRights(Caller caller, Request request) {
+    for (Renamed rename : request.renames()) {
+      requireRights(parts.guard(), caller, rename);
+      if (deniesTags(caller, rename)) {
+        parts
+            .guard()
+            .denials()
+            .require(caller, GET_OBJECT_TAGGING, rename.from(), "the tags of " + rename.from());
+        parts
+            .guard()
+            .denials()
+            .require(caller, TAG_NEW_OBJECT, rename.to(), "the tags of " + rename.to());
+      }
+    }
+  }
+
+  /// Returns whether a policy may forbid moving the files' tags, which move with their versions.
+  /// Tags are looked up only if a policy concerns them.
+  private boolean deniesTags(Caller caller, Renamed rename) {
+    DenyCheck denials = parts.guard().denials();
+    return (denials.mayDeny(caller, GET_OBJECT_TAGGING, rename.from())
+            || denials.mayDeny(caller, TAG_NEW_OBJECT, rename.to()))
+        && versions
+            .list(rename.from(), true, Optional.empty())
+            .map(it -> new ObjectRef(rename.from().bucket(), it.key(), Optional.of(it.version())))
+            .map(ref -> parts.catalog().query(new CatalogQuery.GetVersion(ref)))
+            .anyMatch(it ->
+                it instanceof StoredVersion version
+                    && !version.stored().details().tags().isEmpty());
+  }
+
+  /// Checks the permissions for one rename. A rule at the destination could expire the versions, so
+  /// moving them counts as destroying them.
+  private static void requireRights(RightCheck rights, Caller caller, Renamed rename) {
+    rights.require(caller, Right.READ, rename.from().bucket(), rename.from().path());
+    rights.requireDestroy(caller, rename.from().bucket(), rename.from().path());
+    rights.require(caller, Right.WRITE, rename.to().bucket(), rename.to().path());
+  }
+
+  private Move withCompanions(Caller caller, Request request) {
+    MovePrecheck.checkNames(request.renames());
+    boolean skips = request.onConflict().equals(Optional.of(OnConflict.SKIP));
+    request.cutoff().ifPresent(_ -> records.requireFormat(FeatureFormat.RELEASE_06));
+    Move asked =
+        new Move(caller, request.renames(), request.leaveRights(), skips, request.cutoff())
+            .unchanged(versions);
+    List<Renamed> all = new ArrayList<>(request.renames());
+    for (MoveParticipant participant : parts.participants()) {
+      for (Renamed it : participant.companions(asked)) {
+        if (may(caller, Right.READ, it.from())
+            && may(caller, Right.DELETE, it.from())
+            && may(caller, Right.WRITE, it.to())
+            && !deniesTags(caller, it)
+            && all.stream().noneMatch(other -> MovePrecheck.overlap(it, other))
+            && !versions.isVacant(it.from())) {
+          all.add(it);
+        }
+      }
+    }
+    return derived.addTo(new Move(caller, all, request.leaveRights(), skips, request.cutoff()));
+  }
+
+  private boolean may(Caller caller, Right right, KeyScope scope) {
+    return parts.guard().may(caller, right, scope.bucket(), scope.path());
+  }
+
+  private MovePrecheck precheck(Move move, Request request) {
+    var precheck =
+        new MovePrecheck(
+            move,
+            parts.catalog(),
+            parts.clock().earliestMillis(),
+            records.inForce(FeatureFormat.MOVES));
+    request.renames().forEach(rename -> precheck.add(rename, true));
+    move.renames().stream()
+        .skip(request.renames().size())
+        .forEach(companion -> precheck.add(companion, false));
+    precheck.requireRoom();
+    return precheck;
+  }
+
+  private List<Effect> effects(Move move) {
+    List<Effect> effects = new ArrayList<>();
+    parts.participants().forEach(it -> effects.addAll(it.plan(move)));
+    if (!records.inForce(FeatureFormat.MOVES)) {
+      effects.add(
+          new Effect(
+              "history",
+              Outcome.STAYS,
+              "Earlier versions and deleted files stay under the old name, because the cluster’s upgrade is not finished."));
+    }
+    return effects;
+  }
+
+  private Progress begin(Caller caller, Request request) {
+    MovePrecheck.checkNames(request.renames());
+    requireNoErasure();
+    Optional<Progress> earlier = awaitOthers(caller, request.renames());
+    if (earlier.isPresent()) {
+      return earlier.get();
+    }
+    Move move = withCompanions(caller, request);
+    MovePrecheck precheck = precheck(move, request);
+    precheck.requireAnswers(request);
+    Plan plan = precheck.plan(effects(move));
+    String id = parts.ids().timeOrdered().toString();
+    var progress =
+        new Progress(
+            id,
+            false,
+            0,
+            plan.files(),
+            0,
+            links(plan, Outcome.FOLLOWS),
+            links(plan, Outcome.STAYS),
+            Optional.empty());
+    records.change(
+        MoveOrder.KIND.create(id, precheck.order(request)),
+        MoveState.KIND.create(
+            id, new MoveState(caller.id(), 0, Optional.empty(), progress, Optional.empty())));
+    move.renames().forEach(it -> parts.audit().record(caller, Event.move(it.from(), it.to())));
+    return work(id);
+  }
+
+  private static long links(Plan plan, Outcome outcome) {
+    return plan.effects().stream()
+        .filter(it -> it.subject().equals(Effect.LINK) && it.outcome() == outcome)
+        .count();
+  }
+
+  /// Advances any unfinished moves that overlap these renames, because no node may be running to
+  /// finish them. Fails with `BUSY` if one still isn't finished.
+  ///
+  /// @return the progress of the caller's own move, if it already covers these renames
+  private Optional<Progress> awaitOthers(Caller caller, List<Renamed> renames) {
+    for (Row<MoveOrder> row : records.all(MoveOrder.KIND, "")) {
+      MoveOrder order = row.value();
+      if (order.account().equals(caller.id()) && order.renames().containsAll(renames)) {
+        return Optional.of(work(row.key()));
+      }
+      for (Renamed rename : renames) {
+        if (order.renames().stream().anyMatch(it -> MovePrecheck.overlap(it, rename))
+            && !work(row.key()).done()) {
+          throw new MillraceException(
+              ErrorCode.BUSY,
+              Text.printable(rename.from().toString())
+                  + ": another move is in progress there or at the target: try again when it has finished");
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Progress advance(Caller caller, String id) {
+    if (!caller.administrator() && !state(id).value().account().equals(caller.id())) {
+      throw unknown();
+    }
+    return work(id);
+  }
+
+  private Progress work(String id) {
+    long endNanos = parts.clock().nanoTime() + SLICE.toNanos();
+    Row<MoveState> state = state(id);
+    while (!state.value().progress().done() && parts.clock().nanoTime() - endNanos < 0) {
+      var _ = step(state);
+      state = state(id);
+    }
+    return state.value().progress();
+  }
+
+  /// Takes one step. Returns false if someone else took it, or if the move has finished.
+  private boolean step(Row<MoveState> state) {
+    requireNoErasure();
+    return records
+        .get(MoveOrder.KIND, state.key())
+        .map(order -> new MoveStep(parts, records, order.value(), state).run())
+        .orElse(false);
+  }
+
+  private void requireNoErasure() {
+    if (parts.erasing().getAsBoolean()) {
+      throw new MillraceException(
+          ErrorCode.BUSY,
+          "move: an erasure is in progress: try again later; a move that has already started will continue automatically");
+    }
+  }
+
+  private Row<MoveState> state(String id) {
+    return records.get(MoveState.KIND, id).orElseThrow(Moves::unknown);
+  }
+
+  private static MillraceException unknown() {
+    return new MillraceException(
+        ErrorCode.NO_SUCH_RECORD,
+        "move: no such move, or it ended long ago: check where its files are now");
+  }
+
+  /// Returns the steps of [Duty#MOVES]: one for each move that has made no progress since the last
+  /// call. A step stops as soon as a request takes over its move. This method also deletes the
+  /// state of moves that finished a while ago.
+  public Map<String, Runnable> stalled() {
+    Set<Row<MoveState>> before = seen;
+    seen = Set.copyOf(records.all(MoveState.KIND, ""));
+    if (seen.stream().allMatch(state -> state.value().endedMillis().isPresent())) {
+      DutyRun.idleUntilCatalogChanges();
+    }
+    Map<String, Runnable> steps = new HashMap<>();
+    for (Row<MoveState> state : seen) {
+      Optional<Long> ended = state.value().endedMillis();
+      if (ended.isEmpty() && before.contains(state)) {
+        steps.put(state.key(), () -> finish(state.key()));
+      } else if (ended.isPresent()
+          && ended.get() + RETENTION.toMillis() < parts.clock().currentMillis()) {
+        records.change(MoveState.KIND.delete(state.key()));
+      }
+    }
+    return steps;
+  }
+
+  private void finish(String id) {
+    boolean own = true;
+    while (own && !Thread.currentThread().isInterrupted()) {
+      own = step(state(id));
+    }
+  }
+
+  /// Moves a single file or folder. A node of release 0.3 returns a key as [Moved#next], and such a
+  /// move continues as a merge.
+  private Moved moveOne(Caller caller, MoveOperations.Move request) {
+    Matcher next = NEXT.matcher(request.after().orElse(""));
+    if (next.matches()) {
+      return moved(advance(caller, next.group(1)), Long.parseLong(next.group(2)));
+    }
+    var rename =
+        new Renamed(
+            new KeyScope(request.bucket(), request.path()),
+            new KeyScope(request.toBucket(), request.toPath()));
+    boolean merge = request.merge() || request.after().isPresent();
+    var one = new Request(List.of(rename), merge, Optional.empty(), false, true);
+    return Failures.emptyOn(ErrorCode.NO_SUCH_KEY, () -> moved(start(caller, one), 0))
+        .orElse(new Moved(0, 0, 0, Optional.empty()));
+  }
+
+  private static Moved moved(Progress progress, long reportedFiles) {
+    long files = progress.files() - reportedFiles;
+    if (!progress.done()) {
+      return new Moved(files, 0, 0, Optional.of("move:" + progress.id() + ":" + progress.files()));
+    }
+    if (progress.problem().isPresent()) {
+      throw new MillraceException(ErrorCode.INPUT_CHANGED, progress.problem().get());
+    }
+    return new Moved(files, progress.links(), progress.suspendedLinks(), Optional.empty());
+  }
+}

@@ -1,0 +1,144 @@
+package dev.millrace.files.move;
+
+import dev.millrace.analysis.report.Report;
+import dev.millrace.client.operation.MoveOperations.Renamed;
+import dev.millrace.model.AnalysisResults;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.records.Versions;
+import dev.millrace.records.move.Move;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// A key that a rename covers, with its version history.
+///
+/// @param history the key's versions, newest first
+record SourceKey(Renamed rename, List<Listed> history) {
+  /// Concurrent lookups share a round trip to the catalog.
+  private static final int AT_ONCE = 32;
+
+  /// Streams the keys of a rename that come after `after`, reading one page at a time. A history
+  /// that is too long to move is truncated to just over the limit.
+  static Stream<SourceKey> of(Versions versions, Renamed rename, Optional<String> after) {
+    Iterator<Listed> rest = versions.list(rename.from(), true, after).iterator();
+    Deque<Listed> ahead = new ArrayDeque<>();
+    Supplier<List<Listed>> next =
+        () -> {
+          List<Listed> history = new ArrayList<>();
+          while (!ahead.isEmpty() || rest.hasNext()) {
+            Listed entry = ahead.isEmpty() ? rest.next() : ahead.pop();
+            if (!history.isEmpty() && !entry.key().equals(history.getFirst().key())) {
+              ahead.push(entry);
+              break;
+            }
+            if (history.size() <= ObjectCommand.Move.VERSIONS) {
+              history.add(entry);
+            }
+          }
+          return history;
+        };
+    return Stream.iterate(next.get(), history -> !history.isEmpty(), _ -> next.get())
+        .map(history -> new SourceKey(rename, history));
+  }
+
+  /// Returns the current file, if any, at each key's new name. The key of a deleted file never
+  /// replaces anything.
+  static List<Optional<Listed>> occupants(Versions versions, List<SourceKey> keys) {
+    return keys.stream()
+        .gather(Gatherers.mapConcurrent(AT_ONCE, key -> key.occupant(versions)))
+        .toList();
+  }
+
+  /// Returns the new names at which the histories of a deleted file and another file would be
+  /// merged.
+  static List<KeyScope> joins(Versions versions, List<SourceKey> keys) {
+    return keys.stream()
+        .gather(Gatherers.mapConcurrent(AT_ONCE, key -> key.join(versions)))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  /// The keys that stay where they are because they or their destinations changed after the
+  /// preview.
+  static Set<SourceKey> changed(Versions versions, Move move, List<SourceKey> keys) {
+    if (move.cutoff().isEmpty()) {
+      return Set.of();
+    }
+    return keys.stream()
+        .gather(
+            Gatherers.mapConcurrent(
+                AT_ONCE,
+                key -> Optional.of(key).filter(it -> move.changed(versions, it.from(), it.to()))))
+        .flatMap(Optional::stream)
+        .collect(Collectors.toSet());
+  }
+
+  private Optional<KeyScope> join(Versions versions) {
+    return Optional.of(to())
+        .filter(to -> !to.folder() && occupant(versions).isEmpty())
+        .filter(to -> versions.list(to, true, Optional.empty()).anyMatch(it -> !it.deleteMarker()));
+  }
+
+  private Optional<Listed> occupant(Versions versions) {
+    KeyScope to = to();
+    return live()
+        ? versions.current(to).limit(1).filter(it -> it.key().value().equals(to.path())).findFirst()
+        : Optional.empty();
+  }
+
+  Listed newest() {
+    return history.getFirst();
+  }
+
+  boolean live() {
+    return !newest().deleteMarker();
+  }
+
+  /// Returns whether a user would see this key as a file, as opposed to a folder marker or a
+  /// deleted file.
+  boolean isFile() {
+    return live() && !newest().folderMarker();
+  }
+
+  /// Whether moving the key would replace a file. Two markers of one folder are not a conflict.
+  boolean conflictsWith(Optional<Listed> occupant) {
+    return occupant.isPresent() && !(occupant.get().folderMarker() && newest().folderMarker());
+  }
+
+  /// Returns whether the key is part of an analysis result whose report has a conflict. The key
+  /// must then stay too, or it would become part of the other analysis.
+  boolean belongsToSkippedReport(Versions versions) {
+    String path = from().path();
+    String folder = AnalysisResults.folderOf(path);
+    if (!AnalysisResults.mayHave(path.substring(folder.length()))) {
+      return false;
+    }
+    var report = new KeyScope(from().bucket(), folder + Report.FILE);
+    return rename.from().covers(report)
+        && Stream.of(report, report.moved(rename.from(), rename.to()))
+            .map(it -> versions.find(ObjectRef.current(it.bucket(), new ObjectKey(it.path()))))
+            .allMatch(it -> it.flatMap(found -> found.stored().producer()).isPresent());
+  }
+
+  KeyScope from() {
+    return KeyScope.of(rename.from().bucket(), newest().key());
+  }
+
+  /// Returns the new name, or fails with `INVALID_KEY` if it would be too long. The marker of a
+  /// folder that becomes the root of a bucket gets the empty path.
+  KeyScope to() {
+    return from().moved(rename.from(), rename.to());
+  }
+}

@@ -1,0 +1,172 @@
+package dev.millrace.files.retention;
+
+import static dev.millrace.files.retention.RetentionRecords.CHANGED;
+import static dev.millrace.files.retention.RetentionRecords.DUE;
+import static dev.millrace.files.retention.RetentionRecords.PERIOD;
+import static dev.millrace.files.retention.RetentionRecords.RULES;
+import static dev.millrace.files.retention.RetentionRecords.SURVEYS;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.IdSource;
+import dev.millrace.files.retention.RetentionRecords.Mark;
+import dev.millrace.files.retention.RetentionRecords.Period;
+import dev.millrace.files.retention.RetentionRecords.Survey;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Gatherers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Destroys versions that have expired under a keep rule. A step examines only the keys that are
+/// due or have changed, and scans a whole bucket once when its rule is new. One process per cluster
+/// runs it, but it remains correct if two do.
+public final class Expiry {
+  private static final Logger LOG = LoggerFactory.getLogger(Expiry.class);
+  private static final int PAGE_KEYS = 200;
+
+  /// The number of keys examined concurrently. The catalog commits their commands in one batch.
+  private static final int KEYS_AT_ONCE = 16;
+
+  private final Catalog catalog;
+  private final Records records;
+  private final Clock clock;
+  private final IdSource ids;
+  private final long periodMillis;
+  private final Supplier<Set<VersionId>> inUse;
+
+  /// @param clock must not follow a system clock that is briefly ahead
+  /// @param period how long one request keeps a version
+  /// @param inUse supplies the inputs of unfinished jobs, which are kept. It is called only when
+  ///   something is due
+  public Expiry(
+      Catalog catalog, Clock clock, IdSource ids, Duration period, Supplier<Set<VersionId>> inUse) {
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+    this.clock = clock;
+    this.ids = ids;
+    this.periodMillis = period.toMillis();
+    this.inUse = inUse;
+  }
+
+  /// Expires everything that is due.
+  ///
+  /// @return false in a cluster whose upgrade isn't finished. Such a cluster has no rules or
+  ///   request counts, so the caller must remove old results itself
+  public boolean step() {
+    if (!Failures.tolerating(ErrorCode.UNSUPPORTED, this::adoptPeriod)) {
+      return false;
+    }
+    long now = clock.currentMillis();
+    var keys = new KeyExpiry(catalog, ids, periodMillis, now, inUse);
+    String later = RetentionRecords.duePrefix(now + 1);
+    long destroyed =
+        lookAt(keys, DUE, key -> key.compareTo(later) < 0, key -> key.substring(later.length()));
+    records.all(SURVEYS, "").forEach(this::survey);
+    destroyed += lookAt(keys, CHANGED, _ -> true, key -> key);
+    if (destroyed > 0) {
+      LOG.info("event=versions-expired count={}", destroyed);
+    }
+    return true;
+  }
+
+  /// Starts indexing the results bucket on the first step. If the period has changed, all expiry
+  /// times change, so the affected buckets are scanned again.
+  private void adoptPeriod() {
+    var period = new Period(periodMillis);
+    if (records.get(PERIOD, "").filter(row -> row.value().equals(period)).isPresent()) {
+      return;
+    }
+    long results = catalog.query(new CatalogQuery.GetBucket(BucketName.RESULTS)).id();
+    records.change(RULES.put(BucketName.RESULTS.value(), RetentionRecords.ofResults(results)));
+    for (Row<Rule> rule : records.all(RULES, "")) {
+      if (rule.value().byRequests()) {
+        records.change(RetentionRecords.beginSurvey(new BucketName(rule.key())));
+      }
+    }
+    records.change(PERIOD.put("", period));
+  }
+
+  /// Examines the keys that an index lists, and returns the number of versions destroyed.
+  ///
+  /// @param due tests whether a record is due, in which case all earlier records are too
+  /// @param name extracts `BUCKET/KEY` from a record's key
+  private long lookAt(
+      KeyExpiry keys, Kind<Mark> kind, Predicate<String> due, UnaryOperator<String> name) {
+    long destroyed = 0;
+    Optional<String> after = Optional.empty();
+    while (!Thread.currentThread().isInterrupted()) {
+      Page<Row<Mark>> page = records.list(kind, "", after, PAGE_KEYS);
+      List<Row<Mark>> rows = page.entries().stream().filter(row -> due.test(row.key())).toList();
+      destroyed +=
+          rows.stream()
+              .gather(
+                  Gatherers.mapConcurrent(
+                      KEYS_AT_ONCE, row -> keys.look(name.apply(row.key()), kind.delete(row))))
+              .mapToLong(Long::longValue)
+              .sum();
+      if (page.last() || rows.size() < page.entries().size()) {
+        break;
+      }
+      after = Optional.of(rows.getLast().key());
+    }
+    return destroyed;
+  }
+
+  /// Scans a bucket, and marks each key that has an expiring version as changed.
+  private void survey(Row<Survey> first) {
+    Optional<Row<Survey>> next = Optional.of(first);
+    while (next.isPresent() && !Thread.currentThread().isInterrupted()) {
+      var survey = next.get();
+      Failures.tolerating(
+          Set.of(ErrorCode.PRECONDITION_FAILED, ErrorCode.NO_SUCH_BUCKET),
+          () -> records.change(surveyPage(survey)));
+      next = records.get(SURVEYS, first.key());
+    }
+  }
+
+  private List<RecordChange> surveyPage(Row<Survey> survey) {
+    Optional<Row<Rule>> rule =
+        records.get(RULES, survey.key()).filter(row -> RetentionRecords.applies(row, catalog));
+    if (rule.isEmpty()) {
+      return List.of(SURVEYS.delete(survey));
+    }
+    var bucket = new BucketName(survey.key());
+    var after = survey.value().afterKey().map(key -> new ListRequest.Cursor(key, Optional.empty()));
+    ListPage page =
+        catalog.query(
+            new CatalogQuery.ListObjects(new ListRequest(bucket, "", "", true, after, PAGE_KEYS)));
+    List<RecordChange> changes = new ArrayList<>();
+    for (Listed listed : page.entries()) {
+      // The next page skips the last key's older versions, so always mark that key.
+      boolean last = page.next().isPresent() && listed.equals(page.entries().getLast());
+      if (rule.get().value().byRequests() || !listed.current() || listed.deleteMarker() || last) {
+        changes.add(CHANGED.put(RetentionRecords.name(bucket, listed.key()), new Mark()));
+      }
+    }
+    changes.add(
+        page.next()
+            .map(next -> SURVEYS.replace(survey, new Survey(Optional.of(next.key()))))
+            .orElseGet(() -> SURVEYS.delete(survey)));
+    return changes;
+  }
+}

@@ -1,0 +1,63 @@
+package dev.millrace.files.retention;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Clock;
+import dev.millrace.base.IdSource;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Reports what the retention rules would remove now, without changing anything.
+public final class ExpiryForecast {
+
+  private ExpiryForecast() {}
+
+  /// Returns the retention period per request that was in force at the last step of [Expiry].
+  public static Optional<Duration> period(Catalog catalog) {
+    return new Records(catalog)
+        .get(RetentionRecords.PERIOD, "")
+        .map(row -> Duration.ofMillis(row.value().millis()));
+  }
+
+  /// Returns one sentence for each bucket and kind of rule under which something is due.
+  ///
+  /// @param period the value of `compute.keep-results`
+  public static List<String> of(Catalog catalog, Clock clock, IdSource ids, Duration period) {
+    var records = new Records(catalog);
+    long now = clock.currentMillis();
+    List<String> lines = new ArrayList<>();
+    for (Bucket bucket : CatalogQuery.ListBuckets.all(catalog::query).toList()) {
+      boolean ofJobs = KeepRules.OF_JOBS.contains(bucket.name());
+      Optional<Rule> rule =
+          ofJobs
+              ? Optional.of(RetentionRecords.ofResults(bucket.id()))
+              : records
+                  .get(RetentionRecords.RULES, bucket.name().value())
+                  .map(Row::value)
+                  .filter(it -> it.bucketId() == bucket.id());
+      rule.map(it -> RuleCount.of(catalog, bucket.name(), it, period.toMillis(), now))
+          .filter(count -> count.due() > 0)
+          .ifPresent(count ->
+              lines.add(
+                  "bucket '%s': %s expires %s%s of its versions (%s)"
+                      .formatted(
+                          bucket.name(),
+                          ofJobs ? "compute.keep-results = " + period.toDays() : "its keep rule",
+                          count.whole() ? "" : "at least ",
+                          count.due(),
+                          ByteUnits.format(count.dueBytes()))));
+    }
+    LifecycleExpiry.due(catalog, clock, ids)
+        .forEach((bucket, count) ->
+            lines.add(
+                "bucket '%s': its lifecycle rules delete %s of its versions"
+                    .formatted(bucket, count)));
+    return lines;
+  }
+}

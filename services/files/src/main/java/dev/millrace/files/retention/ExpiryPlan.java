@@ -1,0 +1,44 @@
+package dev.millrace.files.retention;
+
+import dev.millrace.model.Listed;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// The result of applying a keep rule to the versions of one key.
+///
+/// @param destroy the entries to destroy, oldest first, so that an interrupted run never exposes an
+///   older version
+/// @param hide whether the current version expires while an older one stays. A delete marker must
+///   then take its place, or the older version would become current
+/// @param nextMillis when the next of the remaining versions expires
+record ExpiryPlan(List<Listed> destroy, boolean hide, Optional<Long> nextMillis) {
+  /// A version or delete marker in the history of its key.
+  ///
+  /// @param replacedMillis when the next newer one was added; absent for the current one
+  record Entry(Listed listed, Optional<Long> replacedMillis) {}
+
+  /// Plans the expiry of one key. A delete marker is removed when no older version remains.
+  ///
+  /// @param history the key's entries, from the newest to the oldest
+  /// @param end returns when a version expires, or empty if it never does
+  static ExpiryPlan of(List<Entry> history, Function<Entry, Optional<Long>> end, long nowMillis) {
+    List<Listed> destroy = new ArrayList<>();
+    List<Long> later = new ArrayList<>();
+    boolean olderStays = false;
+    boolean hide = false;
+    for (Entry entry : history.reversed()) {
+      Listed listed = entry.listed();
+      Optional<Long> ends = listed.deleteMarker() ? Optional.empty() : end.apply(entry);
+      if (listed.deleteMarker() ? !olderStays : ends.filter(at -> at <= nowMillis).isPresent()) {
+        destroy.add(listed);
+        hide = olderStays && entry.replacedMillis().isEmpty();
+      } else {
+        olderStays = true;
+        ends.ifPresent(later::add);
+      }
+    }
+    return new ExpiryPlan(destroy, hide, later.stream().min(Long::compare));
+  }
+}

@@ -1,0 +1,366 @@
+package dev.millrace.files.retention;
+
+import static dev.millrace.base.MillraceException.invalid;
+import static dev.millrace.files.retention.RetentionRecords.COUNTS;
+import static dev.millrace.files.retention.RetentionRecords.RULES;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.LifecycleRule;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.RetentionOperations;
+import dev.millrace.client.operation.RetentionOperations.KeepRule;
+import dev.millrace.client.operation.RetentionOperations.LifecycleDeletion;
+import dev.millrace.client.operation.RetentionOperations.OfVersion;
+import dev.millrace.client.operation.RetentionOperations.OldVersion;
+import dev.millrace.client.operation.RetentionOperations.RuleEffect;
+import dev.millrace.client.operation.RetentionOperations.SetRule;
+import dev.millrace.client.operation.RetentionOperations.Why;
+import dev.millrace.client.s3.S3Action;
+import dev.millrace.files.retention.RetentionRecords.Count;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.Missing;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectLock;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.ObjectVersion;
+import dev.millrace.model.ProgramFiles;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Handlers;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.audit.Audit;
+import dev.millrace.rights.accounts.DenyCheck;
+import dev.millrace.rights.accounts.RightCheck;
+import dev.millrace.wire.FeatureFormat;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Implements the retention operations: showing and setting a bucket's keep rule, explaining when a
+/// version expires, and keeping a version longer. Thread-safe.
+public final class KeepRules {
+  private static final Duration MIN_TIME = Duration.ofSeconds(1);
+  private static final Duration MAX_TIME = Duration.ofDays(36_500);
+
+  /// The system buckets whose versions expire by age.
+  static final Set<BucketName> OF_JOBS =
+      Set.of(
+          BucketName.RESULTS,
+          BucketName.INPUTS,
+          BucketName.PIECES,
+          BucketName.PROGRAMS,
+          BucketName.LOGS);
+
+  private final Catalog catalog;
+  private final Records records;
+  private final RightCheck rights;
+  private final DenyCheck denials;
+  private final Audit audit;
+  private final Requests requests;
+  private final Clock clock;
+  private final long periodMillis;
+
+  public KeepRules(
+      Catalog catalog,
+      RightCheck rights,
+      DenyCheck denials,
+      Audit audit,
+      Requests requests,
+      Clock clock) {
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+    this.rights = rights;
+    this.denials = denials;
+    this.audit = audit;
+    this.requests = requests;
+    this.clock = clock;
+    this.periodMillis = requests.period().toMillis();
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(
+        RetentionRecords.RULES,
+        RetentionRecords.CHANGED,
+        RetentionRecords.DUE,
+        RetentionRecords.SURVEYS,
+        RetentionRecords.COUNTS,
+        RetentionRecords.PERIOD,
+        RetentionRecords.RETIRED);
+  }
+
+  public void addTo(Handlers handlers) {
+    handlers.add(RetentionOperations.WHY, this::why);
+    handlers.add(RetentionOperations.KEEP_VERSION, this::keep);
+    handlers.add(RetentionOperations.GET_KEEP_RULE, (caller, it) -> show(caller, it.bucket()));
+    handlers.add(RetentionOperations.SET_KEEP_RULE, this::set);
+    handlers.addAction(RetentionOperations.DESTROY_OLD_VERSION, this::destroyOld);
+  }
+
+  private Why why(Caller caller, OfVersion request) {
+    BucketName bucket = request.bucket();
+    rights.require(caller, Right.READ, bucket, request.key().value());
+    var ref = new ObjectRef(bucket, request.key(), request.version());
+    ObjectVersion version = catalog.query(new CatalogQuery.GetVersion(ref));
+    if (version instanceof DeleteMarker) {
+      throw Missing.deleted(ref, version.id());
+    }
+    if (bucket.system() && !OF_JOBS.contains(bucket)) {
+      throw invalid(
+          "bucket '%s': Millrace cleans up this system bucket automatically: choose one of your own files"
+              .formatted(bucket));
+    }
+    if (ProgramFiles.isPermanent(bucket, request.key())) {
+      return new Why(Optional.empty(), 0, "it is kept until it is removed");
+    }
+    Why why = explain(version);
+    // An expiry that read an earlier count or rule has either destroyed the version by now, or will
+    // fail. So the date is reliable only if the version still exists.
+    var _ = catalog.query(new CatalogQuery.GetVersion(ObjectRef.of(version)));
+    return why;
+  }
+
+  private Why explain(ObjectVersion version) {
+    BucketName bucket = version.bucket();
+    ObjectKey key = version.key();
+    var forecast =
+        new RetentionForecast(
+            catalog,
+            catalog.query(new CatalogQuery.GetBucket(bucket)),
+            clock.currentMillis(),
+            requests.period());
+    History.Position position = History.positionOf(catalog, version);
+    RetentionForecast.Version it = forecast.version(position.listed());
+    RetentionForecast.Lifetime lifetime =
+        forecast.lifetime(key, it, position.successor().map(forecast::version), position.newer());
+    boolean old = position.successor().isPresent();
+    boolean replaceable = isReplaceable(version);
+    Rule rule = ruleOf(bucket);
+    Count count = count(bucket, key, version.id());
+    Optional<Long> byRule =
+        rule.end(
+            it.storedMillis(),
+            position.successor().map(Listed::storedMillis),
+            count.requests(),
+            periodMillis);
+    Optional<LifecycleDeletion> deletion =
+        lifetime.lifecycle().map(by -> new LifecycleDeletion(by.id(), !old && !replaceable));
+    Optional<LifecycleRule> later =
+        forecast.covering(key, it).filter(by -> by.noncurrent().isPresent()).findFirst();
+    String reason;
+    if (deletion.isPresent()) {
+      reason = Reasons.of(deletion.get());
+    } else if (!byRule.map(count::prolong).equals(byRule)) {
+      reason = "kept longer for a link";
+    } else if (bucket.system() && !bucket.equals(BucketName.RESULTS)) {
+      reason = "the inputs, logs and pieces of jobs are kept for " + Reasons.time(periodMillis);
+    } else if (byRule.isEmpty() && later.isPresent() && !replaceable) {
+      reason =
+          "it has no expiry date yet, but "
+              + Reasons.name(later.get().id())
+              + " deletes old versions";
+    } else if (!rule.endsSomething() && forecast.hasLifecycle() && !replaceable) {
+      reason = "none of its bucket's lifecycle rules expires it";
+    } else {
+      reason = Reasons.of(rule, old, replaceable, byRule, periodMillis);
+    }
+    Optional<ObjectLock> lock =
+        Optional.of(forecast.lock(it)).filter(held -> held.holds(clock.earliestMillis(), false));
+    return new Why(
+        lifetime.endMillis(),
+        rule.byRequests() ? count.requests() : 0,
+        reason + lock.map(held -> "; " + Reasons.of(held)).orElse(""),
+        deletion,
+        lock);
+  }
+
+  private boolean isReplaceable(ObjectVersion version) {
+    return version instanceof StoredVersion stored
+        && stored.nullVersion()
+        && catalog.query(new CatalogQuery.GetBucket(stored.bucket())).settings().replaces();
+  }
+
+  /// Keeps a version until a given time. A concurrent expiry that read the old count either fails
+  /// or has already destroyed the version, which the final call to `why` then reports.
+  private Why keep(Caller caller, RetentionOperations.KeepVersion request) {
+    BucketName bucket = request.bucket();
+    ObjectKey key = request.key();
+    rights.require(caller, Right.READ, bucket, key.value());
+    rights.require(caller, Right.SHARE, bucket, key.value());
+    if (!bucket.equals(BucketName.RESULTS)) {
+      refuseSystem(bucket);
+    }
+    if (!ruleOf(bucket).byRequests()) {
+      // Downloads don't extend retention in this bucket, so keeping a version overrides the rule.
+      rights.require(caller, Right.DELETE, bucket, "");
+    }
+    if (request.untilMillis() > clock.currentMillis() + MAX_TIME.toMillis()) {
+      throw invalid("time to keep: out of range: choose at most " + MAX_TIME.toDays() + " days");
+    }
+    ObjectVersion version =
+        catalog.query(new CatalogQuery.GetVersion(new ObjectRef(bucket, key, request.version())));
+    String name = RetentionRecords.countKey(bucket, key, version.id());
+    return Records.retrying(() -> {
+      Optional<Row<Count>> row = records.get(COUNTS, name);
+      Count before = row.map(Row::value).orElse(Count.NONE);
+      var after = new Count(before.requests(), Optional.of(before.prolong(request.untilMillis())));
+      records.requireFormat(FeatureFormat.INDEXES);
+      records.change(
+          List.of(
+              COUNTS.put(name, after).expecting(row.map(Row::revision).orElse(0L)),
+              audit.entry(
+                  caller,
+                  "keep-version",
+                  ObjectRef.of(version)
+                      + " until "
+                      + Instant.ofEpochMilli(request.untilMillis()))));
+      return why(caller, new OfVersion(bucket, key, Optional.of(version.id())));
+    });
+  }
+
+  private Count count(BucketName bucket, ObjectKey key, VersionId version) {
+    return records
+        .get(COUNTS, RetentionRecords.countKey(bucket, key, version))
+        .map(Row::value)
+        .orElse(Count.NONE);
+  }
+
+  private Rule ruleOf(BucketName bucket) {
+    return ruleOf(bucket, records.get(RULES, bucket.value()));
+  }
+
+  /// Fails with NO_SUCH_BUCKET if the bucket does not exist.
+  private Rule ruleOf(BucketName bucket, Optional<Row<Rule>> stored) {
+    long id = catalog.query(new CatalogQuery.GetBucket(bucket)).id();
+    return bucket.system()
+        ? RetentionRecords.ofResults(id)
+        : stored
+            .map(Row::value)
+            .filter(rule -> rule.bucketId() == id)
+            .orElse(new Rule(id, Optional.empty(), false, 0));
+  }
+
+  private KeepRule show(Caller caller, BucketName bucket) {
+    if (caller.grants().stream().noneMatch(grant -> grant.bucket().equals(bucket.value()))) {
+      rights.require(caller, Right.READ, bucket, "");
+    }
+    refuseSystem(bucket);
+    return view(caller, bucket, ruleOf(bucket));
+  }
+
+  private KeepRule view(Caller caller, BucketName bucket, Rule rule) {
+    // A rule's ID and filter can reveal the names of folders that the caller can't see.
+    boolean detailed = rights.may(caller, Right.READ, bucket, "");
+    return new KeepRule(
+        bucket,
+        rule.oldVersionsMillis(),
+        rule.byRequests(),
+        periodMillis,
+        StoredBucketRules.lifecycle(records, bucket, rule.bucketId()).stream()
+            .filter(LifecycleRule::enabled)
+            .flatMap(it -> Reasons.limits(it, detailed))
+            .toList());
+  }
+
+  private static void refuseSystem(BucketName bucket) {
+    if (bucket.system()) {
+      throw invalid(
+          "bucket '%s': it is reserved for Millrace: change the setting compute.keep-results instead"
+              .formatted(bucket));
+    }
+  }
+
+  private RuleEffect set(Caller caller, SetRule request) {
+    BucketName bucket = request.bucket();
+    rights.require(caller, Right.DELETE, bucket, "");
+    denials.require(
+        caller,
+        S3Action.PUT_LIFECYCLE_CONFIGURATION,
+        new KeyScope(bucket, ""),
+        "bucket '" + bucket + "'");
+    refuseSystem(bucket);
+    if (request
+        .oldVersionsMillis()
+        .filter(it -> it != 0 && (it < MIN_TIME.toMillis() || it > MAX_TIME.toMillis()))
+        .isPresent()) {
+      throw invalid(
+          "time for old versions: out of range: choose 1 second to " + MAX_TIME.toDays() + " days");
+    }
+    return Records.retrying(() -> {
+      Optional<Row<Rule>> stored = records.get(RULES, bucket.value());
+      Rule before = ruleOf(bucket, stored);
+      Optional<Long> age =
+          request.oldVersionsMillis().or(before::oldVersionsMillis).filter(it -> it > 0);
+      boolean byRequests = request.byRequests().orElse(before.byRequests());
+      boolean same = age.equals(before.oldVersionsMillis()) && byRequests == before.byRequests();
+      Rule rule =
+          same ? before : Rule.set(before.bucketId(), age, byRequests, clock.currentMillis());
+      if (!same && rule.endsSomething()) {
+        rights.requireDestroy(caller, bucket, "");
+      }
+      RuleEffect effect =
+          RuleCount.of(catalog, bucket, rule, periodMillis, clock.currentMillis())
+              .effect(view(caller, bucket, rule));
+      if (!same && !request.dryRun()) {
+        store(caller, bucket, stored, rule);
+      }
+      return effect;
+    });
+  }
+
+  private void store(Caller caller, BucketName bucket, Optional<Row<Rule>> stored, Rule rule) {
+    List<RecordChange> changes = new ArrayList<>();
+    RecordChange change =
+        rule.endsSomething() ? RULES.put(bucket.value(), rule) : RULES.delete(bucket.value());
+    changes.add(change.expecting(stored.map(Row::revision).orElse(0L)));
+    stored.map(RetentionRecords::retire).ifPresent(changes::add);
+    changes.add(RetentionRecords.beginSurvey(bucket));
+    String subject =
+        "%s files=%s old-versions=%s"
+            .formatted(
+                bucket,
+                rule.byRequests() ? "by-requests" : "always",
+                rule.oldVersionsMillis().map(Reasons::time).orElse("always"));
+    changes.add(audit.entry(caller, "set-keep-rule", subject));
+    records.change(changes);
+    requests.ruleChanged();
+  }
+
+  private void destroyOld(Caller caller, OldVersion old) {
+    rights.requireDestroy(caller, old.bucket(), old.key().value());
+    String name = old.bucket() + "/" + old.key();
+    if (old.version().equals(old.current())) {
+      List<Listed> newest = new ArrayList<>();
+      History.ofKey(
+          catalog, old.bucket(), old.key(), it -> newest.add(it.listed()) && newest.size() < 2);
+      if (newest.size() != 1
+          || !newest.getFirst().deleteMarker()
+          || !newest.getFirst().version().equals(old.version())) {
+        throw new MillraceException(
+            ErrorCode.INPUT_CHANGED,
+            Text.printable(name)
+                + ": the current version can't be deleted this way: specify an older version");
+      }
+    }
+    var destroy = new CatalogCommand.DestroyVersion(old.bucket(), old.key(), old.version());
+    catalog.execute(
+        new CatalogCommand.IfCurrent<>(
+            old.bucket(), old.key(), Optional.of(old.current()), destroy));
+    audit.record(caller, "destroy", name + "@" + old.version());
+  }
+}

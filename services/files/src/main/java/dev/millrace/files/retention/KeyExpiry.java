@@ -1,0 +1,228 @@
+package dev.millrace.files.retention;
+
+import static dev.millrace.files.retention.RetentionRecords.COUNTS;
+import static dev.millrace.files.retention.RetentionRecords.DUE;
+import static dev.millrace.files.retention.RetentionRecords.RULES;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Failures;
+import dev.millrace.base.IdSource;
+import dev.millrace.files.retention.ExpiryPlan.Entry;
+import dev.millrace.files.retention.RetentionRecords.Count;
+import dev.millrace.files.retention.RetentionRecords.Mark;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Applies keep rules to individual keys during one step of [Expiry]. Thread-safe.
+///
+/// Each destroy command has three conditions: the rule, the version's request count and the key's
+/// current version must be unchanged since they were read. An operation that races with expiry
+/// therefore either comes first and is respected, or finds that the version is gone.
+final class KeyExpiry {
+  /// A longer history is handled in parts, the oldest first.
+  private static final int WINDOW_ENTRIES = 5_000;
+
+  /// How long to postpone a version that is due, but is locked or being read by a job: one hour.
+  private static final long IN_USE_MILLIS = 3_600_000L;
+
+  private static final int ORPHANS_AT_ONCE = 500;
+
+  private final Catalog catalog;
+  private final Records records;
+  private final IdSource ids;
+  private final long periodMillis;
+  private final long nowMillis;
+  private final Supplier<Set<VersionId>> inputsOfJobs;
+
+  @GuardedBy("this")
+  private @Nullable Set<VersionId> inUse;
+
+  KeyExpiry(
+      Catalog catalog,
+      IdSource ids,
+      long periodMillis,
+      long nowMillis,
+      Supplier<Set<VersionId>> inputsOfJobs) {
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+    this.ids = ids;
+    this.periodMillis = periodMillis;
+    this.nowMillis = nowMillis;
+    this.inputsOfJobs = inputsOfJobs;
+  }
+
+  /// Destroys a key's expired versions, and adds its next expiry time to the index. After a
+  /// conflict the triggering record is kept, so the next step tries again.
+  ///
+  /// @param name `BUCKET/KEY`
+  /// @param done the change that deletes the triggering record
+  /// @return the number of versions and delete markers destroyed
+  long look(String name, RecordChange done) {
+    int slash = name.indexOf('/');
+    var evaluation =
+        new Evaluation(
+            new BucketName(name.substring(0, slash)), new ObjectKey(name.substring(slash + 1)));
+    Failures.tolerating(Failures.USER_ERRORS, () -> evaluation.run(done));
+    return evaluation.destroyed;
+  }
+
+  private synchronized boolean isInUse(VersionId version) {
+    if (inUse == null) {
+      inUse = inputsOfJobs.get();
+    }
+    return inUse.contains(version);
+  }
+
+  /// The state for examining one key once.
+  private final class Evaluation {
+    private final BucketName bucket;
+    private final ObjectKey key;
+    private final Map<String, Row<Count>> counts = new HashMap<>();
+    private final Map<String, Row<Count>> orphans = new HashMap<>();
+    private final Deque<Entry> history = new ArrayDeque<>();
+    private Optional<VersionId> current = Optional.empty();
+    private boolean truncated;
+    private boolean lockable;
+    private long destroyed;
+
+    Evaluation(BucketName bucket, ObjectKey key) {
+      this.bucket = bucket;
+      this.key = key;
+    }
+
+    // The order of the reads matters. Counts are read before the history, so a count without a
+    // matching version is an orphan. The rule is read after the history, so it can't belong to an
+    // earlier bucket.
+    void run(RecordChange done) {
+      records
+          .all(COUNTS, RetentionRecords.countPrefix(bucket, key))
+          .forEach(row -> counts.put(row.key(), row));
+      orphans.putAll(counts);
+      History.ofKey(catalog, bucket, key, this::note);
+      List<RecordChange> changes = new ArrayList<>(List.of(done));
+      Optional<Row<Rule>> rule = records.get(RULES, bucket.value());
+      if (rule.isPresent() && !RetentionRecords.applies(rule.get(), catalog)) {
+        changes.add(RULES.delete(rule.get()));
+        rule = Optional.empty();
+      }
+      if (rule.isPresent()) {
+        expire(rule.get())
+            .ifPresent(next ->
+                changes.add(
+                    DUE.put(
+                        RetentionRecords.duePrefix(next) + RetentionRecords.name(bucket, key),
+                        new Mark())));
+      }
+      boolean counted = rule.filter(row -> row.value().byRequests()).isPresent();
+      counts.values().stream()
+          .filter(row ->
+              orphans.containsKey(row.key())
+                  || (!counted && row.value().keptUntilMillis().isEmpty()))
+          .limit(ORPHANS_AT_ONCE)
+          .forEach(row -> changes.add(COUNTS.delete(row)));
+      records.change(changes);
+    }
+
+    private boolean note(Entry entry) {
+      if (entry.listed().current()) {
+        current = Optional.of(entry.listed().version());
+        history.clear();
+      }
+      orphans.remove(countKey(entry.listed()));
+      history.addLast(entry);
+      if (history.size() > WINDOW_ENTRIES) {
+        history.removeFirst();
+        truncated = true;
+      }
+      return true;
+    }
+
+    /// @return when to examine the key again
+    private Optional<Long> expire(Row<Rule> rule) {
+      lockable = catalog.query(new CatalogQuery.GetBucket(bucket)).settings().objectLock();
+      ExpiryPlan plan =
+          ExpiryPlan.of(List.copyOf(history), entry -> end(rule.value(), entry), nowMillis);
+      for (Listed listed : plan.destroy()) {
+        if (plan.hide() && current.equals(Optional.of(listed.version()))) {
+          hide(rule, listed);
+        }
+        Row<Count> count = counts.remove(countKey(listed));
+        execute(
+            rule,
+            COUNTS.delete(countKey(listed)).expecting(count == null ? 0 : count.revision()),
+            new CatalogCommand.DestroyVersion(bucket, key, listed.version()));
+        destroyed++;
+      }
+      return truncated && destroyed > 0 ? Optional.of(nowMillis + 1) : plan.nextMillis();
+    }
+
+    /// Adds a delete marker above the current version. Checking the version's count rewrites the
+    /// count record, so it has to be read again.
+    private void hide(Row<Rule> rule, Listed listed) {
+      String name = countKey(listed);
+      Row<Count> count = counts.get(name);
+      var marker = new VersionId(ids.timeOrdered());
+      execute(
+          rule,
+          count == null ? COUNTS.delete(name).expecting(0) : COUNTS.replace(count, count.value()),
+          new CatalogCommand.AddDeleteMarker(bucket, key, marker));
+      current = Optional.of(marker);
+      if (count != null) {
+        records
+            .get(COUNTS, name)
+            .filter(row -> row.value().equals(count.value()))
+            .ifPresent(row -> counts.put(name, row));
+      }
+    }
+
+    private Optional<Long> end(Rule rule, Entry entry) {
+      Row<Count> row = counts.get(countKey(entry.listed()));
+      Count count = row == null ? Count.NONE : row.value();
+      return rule.end(
+              entry.listed().storedMillis(), entry.replacedMillis(), count.requests(), periodMillis)
+          .map(count::prolong)
+          .map(at ->
+              at <= nowMillis && (isInUse(entry.listed().version()) || isLocked(entry.listed()))
+                  ? nowMillis + IN_USE_MILLIS
+                  : at);
+    }
+
+    private boolean isLocked(Listed listed) {
+      var ref = new ObjectRef(bucket, key, Optional.of(listed.version()));
+      return lockable
+          && catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version
+          && version.stored().details().lock().holds(nowMillis, false);
+    }
+
+    private void execute(Row<Rule> rule, RecordChange count, CatalogCommand<?> command) {
+      var _ =
+          records.change(
+              List.of(RetentionRecords.stillInForce(rule), count),
+              new CatalogCommand.IfCurrent<>(bucket, key, current, command));
+    }
+
+    private String countKey(Listed listed) {
+      return RetentionRecords.countKey(bucket, key, listed.version());
+    }
+  }
+}

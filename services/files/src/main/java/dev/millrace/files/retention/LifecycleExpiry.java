@@ -1,0 +1,296 @@
+package dev.millrace.files.retention;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.LifecycleRule;
+import dev.millrace.client.ObjectStore;
+import dev.millrace.content.MultipartRows;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.ObjectCondition;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.Versions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Gatherers;
+
+/// Applies the S3 lifecycle rules of all buckets. A step reads the versions under the rules'
+/// prefixes. Each delete is conditional on the key's current version being unchanged, and the
+/// catalog refuses to delete locked versions. One process per cluster runs it, but it remains
+/// correct if two do. Not thread-safe.
+///
+/// Versions become due at the start of a day, so each bucket gets a pass then, and another when its
+/// rules change. Further passes find only what has changed since, and are rate-limited.
+public final class LifecycleExpiry {
+  /// The catalog commits this many deletes in one batch.
+  private static final int AT_ONCE = 64;
+
+  /// After a pass, a bucket is skipped for this multiple of the pass's duration, but not beyond the
+  /// end of the day.
+  private static final int REST_FACTOR = 100;
+
+  private final Map<Row<StoredBucketRules.Lifecycle>, Long> restingUntilMillis = new HashMap<>();
+  private final Catalog catalog;
+  private final Records records;
+  private final Clock clock;
+  private final IdSource ids;
+  private final long dayMillis;
+
+  /// Creates the task that applies lifecycle rules.
+  ///
+  /// @param clock must not follow a system clock that is briefly ahead
+  /// @param day the length of a day, which only tests shorten
+  public LifecycleExpiry(Catalog catalog, Clock clock, IdSource ids, Duration day) {
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+    this.clock = clock;
+    this.ids = ids;
+    this.dayMillis = day.toMillis();
+  }
+
+  /// Deletes everything that is due.
+  public void step() {
+    restingUntilMillis.values().removeIf(until -> until <= clock.currentMillis());
+    for (Row<StoredBucketRules.Lifecycle> row : records.all(StoredBucketRules.LIFECYCLES, "")) {
+      if (restingUntilMillis.containsKey(row)) {
+        continue;
+      }
+      Failures.tolerating(
+          Failures.USER_ERRORS,
+          () -> {
+            var pass = new Pass(row, false);
+            if (pass.bucketExists()) {
+              pass.run();
+              restingUntilMillis.put(row, restEndMillis(pass.nowMillis));
+            } else {
+              records.change(StoredBucketRules.LIFECYCLES.delete(row));
+            }
+          });
+    }
+  }
+
+  /// Returns how many versions a step would delete in each bucket, without changing anything.
+  static Map<BucketName, Long> due(Catalog catalog, Clock clock, IdSource ids) {
+    var expiry = new LifecycleExpiry(catalog, clock, ids, Duration.ofDays(1));
+    Map<BucketName, Long> due = new LinkedHashMap<>();
+    for (Row<StoredBucketRules.Lifecycle> row :
+        expiry.records.all(StoredBucketRules.LIFECYCLES, "")) {
+      var pass = expiry.new Pass(row, true);
+      if (pass.bucketExists()) {
+        pass.run();
+      }
+      if (pass.dueVersions > 0) {
+        due.put(pass.bucket, pass.dueVersions);
+      }
+    }
+    return due;
+  }
+
+  private long restEndMillis(long startMillis) {
+    long nextDayMillis = (Math.floorDiv(startMillis, dayMillis) + 1) * dayMillis;
+    long endMillis = clock.currentMillis();
+    return Math.min(nextDayMillis, endMillis + REST_FACTOR * (endMillis - startMillis));
+  }
+
+  /// One pass over one bucket.
+  private final class Pass {
+    private final Row<StoredBucketRules.Lifecycle> row;
+    private final BucketName bucket;
+    private final List<LifecycleRule> rules;
+    private final long nowMillis = clock.currentMillis();
+    private final List<Runnable> waiting = new ArrayList<>();
+    private Optional<Listed> current = Optional.empty();
+    private final boolean dryRun;
+    private long noncurrentSeen;
+    private long dueVersions;
+
+    /// The date of the previous entry in the listing, which is the next newer one. Unlike a keep
+    /// rule, a lifecycle rule uses the dates that imported versions had at their source.
+    private long successorMillis = nowMillis;
+
+    Pass(Row<StoredBucketRules.Lifecycle> row, boolean dryRun) {
+      this.dryRun = dryRun;
+      this.row = row;
+      this.bucket = new BucketName(row.key());
+      this.rules = row.value().rules().stream().filter(LifecycleRule::enabled).toList();
+    }
+
+    boolean bucketExists() {
+      return new Versions(catalog).hasBucket(bucket, row.value().bucketId());
+    }
+
+    void run() {
+      List<String> prefixes =
+          rules.stream()
+              .filter(rule -> rule.expiration().isPresent() || rule.noncurrent().isPresent())
+              .map(rule -> rule.filter().prefix().orElse(""))
+              .distinct()
+              .toList();
+      for (String prefix : prefixes) {
+        if (prefixes.stream()
+            .noneMatch(other -> !other.equals(prefix) && prefix.startsWith(other))) {
+          History.visit(catalog, bucket, prefix, this::look);
+          endKey();
+        }
+      }
+      rules.forEach(rule -> rule.uploadDays().ifPresent(days -> abortUploads(rule, days)));
+      flush();
+    }
+
+    private boolean look(ExpiryPlan.Entry entry) {
+      Listed listed = entry.listed();
+      if (listed.current()) {
+        endKey();
+        current = Optional.of(listed);
+        if (!listed.deleteMarker() && applies(listed, rule -> expired(rule, listed))) {
+          delete(listed, Optional.empty());
+        }
+      } else {
+        long newer = noncurrentSeen++;
+        long replacedMillis = Math.max(successorMillis, listed.createdMillis());
+        if (applies(
+            listed,
+            rule ->
+                rule.removedMillis(replacedMillis, newer, dayMillis)
+                    .filter(at -> at <= nowMillis)
+                    .isPresent())) {
+          delete(listed, Optional.of(listed.version()));
+        }
+      }
+      successorMillis = listed.createdMillis();
+      return !Thread.currentThread().isInterrupted();
+    }
+
+    /// Finishes a key, and removes its delete marker if nothing else is left and a rule asks for
+    /// that.
+    private void endKey() {
+      current
+          .filter(listed ->
+              listed.deleteMarker()
+                  && noncurrentSeen == 0
+                  && !Thread.currentThread().isInterrupted())
+          .filter(marker ->
+              applies(
+                  marker,
+                  rule ->
+                      rule.filter().byPrefixAlone()
+                          && (expired(rule, marker)
+                              || rule.expiration()
+                                  .flatMap(LifecycleRule.Expiration::markers)
+                                  .orElse(false))))
+          .ifPresent(marker -> delete(marker, Optional.of(marker.version())));
+      current = Optional.empty();
+      noncurrentSeen = 0;
+    }
+
+    private boolean expired(LifecycleRule rule, Listed listed) {
+      return rule.expiresMillis(listed.createdMillis(), dayMillis)
+          .filter(at -> at <= nowMillis)
+          .isPresent();
+    }
+
+    private boolean due(long sinceMillis, long days) {
+      return LifecycleRule.after(sinceMillis, days, dayMillis) <= nowMillis;
+    }
+
+    private boolean applies(Listed listed, Predicate<LifecycleRule> due) {
+      return rules.stream()
+          .filter(rule -> rule.covers(listed.key().value(), listed.sizeBytes()))
+          .filter(due)
+          .anyMatch(rule -> rule.filter().tags().isEmpty() || rule.filter().hasTags(tags(listed)));
+    }
+
+    private Map<String, String> tags(Listed listed) {
+      Map<String, String> tags = new HashMap<>();
+      Failures.tolerating(
+          Failures.USER_ERRORS,
+          () -> {
+            if (catalog.query(
+                    new CatalogQuery.GetVersion(
+                        new ObjectRef(bucket, listed.key(), Optional.of(listed.version()))))
+                instanceof StoredVersion version) {
+              tags.putAll(version.stored().details().tags());
+            }
+          });
+      return tags;
+    }
+
+    private void delete(Listed listed, Optional<VersionId> version) {
+      var delete =
+          new ObjectCommand.Delete(
+              new ObjectRef(bucket, listed.key(), version),
+              new VersionId(ids.timeOrdered()),
+              ObjectCondition.NONE,
+              false);
+      var command =
+          new CatalogCommand.IfCurrent<>(
+              bucket, listed.key(), current.map(Listed::version), delete);
+      dueVersions += listed.deleteMarker() ? 0 : 1;
+      later(() -> catalog.execute(command));
+    }
+
+    private void abortUploads(LifecycleRule rule, long days) {
+      var uploads = new MultipartRows(catalog);
+      long bucketId = row.value().bucketId();
+      Optional<ListRequest.Cursor> after = Optional.empty();
+      Page<ObjectStore.ListedUpload> page;
+      do {
+        page =
+            uploads.list(bucketId, rule.filter().prefix().orElse(""), after, Limits.PAGE_ENTRIES);
+        for (ObjectStore.ListedUpload upload : page.entries()) {
+          after =
+              Optional.of(new ListRequest.Cursor(upload.key().value(), Optional.of(upload.id())));
+          if (due(upload.createdMillis(), days)) {
+            later(() -> uploads.abort(bucketId, upload.key(), upload.id()));
+          }
+        }
+      } while (!page.last());
+    }
+
+    private void later(Runnable change) {
+      if (!dryRun) {
+        waiting.add(change);
+      }
+      if (waiting.size() == AT_ONCE) {
+        flush();
+      }
+    }
+
+    /// Executes the queued deletes, or aborts the pass if its rules are no longer in force.
+    private void flush() {
+      if (!waiting.isEmpty()
+          && !(bucketExists()
+              && records.get(StoredBucketRules.LIFECYCLES, row.key()).equals(Optional.of(row)))) {
+        throw new MillraceException(
+            ErrorCode.INPUT_CHANGED, "lifecycle: its rules have changed: read them again");
+      }
+      var _ =
+          waiting.stream()
+              .gather(
+                  Gatherers.mapConcurrent(
+                      AT_ONCE, action -> Failures.tolerating(Failures.USER_ERRORS, action)))
+              .toList();
+      waiting.clear();
+    }
+  }
+}

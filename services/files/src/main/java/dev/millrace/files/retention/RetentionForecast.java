@@ -1,0 +1,342 @@
+package dev.millrace.files.retention;
+
+import dev.millrace.client.LifecycleRule;
+import dev.millrace.client.operation.ChangePlan.Consequence;
+import dev.millrace.files.retention.RetentionRecords.Count;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.KeyHistory;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectDetails;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectLock;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Stored;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.duty.Duty;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+
+/// Applies the keep rule, the lifecycle rules and the default lock of one bucket to the history of
+/// a file, as it is now or as it will be after a change. Every expiry date and lock that `why`, the
+/// console, links and previews show is calculated here. It changes nothing. Thread-safe.
+public final class RetentionForecast {
+  private static final long NEVER = Long.MAX_VALUE;
+
+  /// A version or a delete marker, which may not exist yet.
+  ///
+  /// @param ref its current location, if it exists
+  /// @param details called only if a rule needs the tags or the lock
+  public record Version(
+      Optional<ObjectRef> ref,
+      boolean marker,
+      long sizeBytes,
+      long createdMillis,
+      long storedMillis,
+      Supplier<ObjectDetails> details) {
+    /// Describes a version that will be created from this stored content.
+    public static Version of(Stored stored, long nowMillis) {
+      return new Version(
+          Optional.empty(), false, stored.sizeBytes(), nowMillis, nowMillis, stored::details);
+    }
+
+    /// A delete marker that will be added.
+    public static Version markerAt(long nowMillis) {
+      return new Version(Optional.empty(), true, 0, nowMillis, nowMillis, () -> ObjectDetails.NONE);
+    }
+  }
+
+  /// When a version expires, and what determines that.
+  ///
+  /// @param endMillis absent if it never expires
+  /// @param lifecycle the lifecycle rule that expires it, unless the keep rule does so earlier
+  record Lifetime(Optional<Long> endMillis, Optional<LifecycleRule> lifecycle) {}
+
+  private final Records records;
+  private final Bucket bucket;
+  private final long nowMillis;
+  private final Optional<Rule> keepRule;
+  private final List<LifecycleRule> lifecycle;
+  private final long periodMillis;
+
+  public RetentionForecast(Catalog catalog, Bucket bucket, long nowMillis) {
+    // No period is recorded before the first expiry step, so assume the minimum of one day.
+    this(catalog, bucket, nowMillis, ExpiryForecast.period(catalog).orElse(Duration.ofDays(1)));
+  }
+
+  /// @param period `compute.keep-results`
+  RetentionForecast(Catalog catalog, Bucket bucket, long nowMillis, Duration period) {
+    this.records = new Records(catalog);
+    this.bucket = bucket;
+    this.nowMillis = nowMillis;
+    this.keepRule =
+        KeepRules.OF_JOBS.contains(bucket.name())
+            ? Optional.of(RetentionRecords.ofResults(bucket.id()))
+            : records
+                .get(RetentionRecords.RULES, bucket.name().value())
+                .map(Row::value)
+                .filter(it -> it.bucketId() == bucket.id() && it.endsSomething());
+    this.lifecycle = StoredBucketRules.lifecycle(records, bucket.name(), bucket.id());
+    this.periodMillis = period.toMillis();
+  }
+
+  /// Returns whether the bucket has any rule that expires or locks versions automatically.
+  public boolean hasRules() {
+    return keepRule.isPresent()
+        || !lifecycle.isEmpty()
+        || bucket.settings().defaultRetention().isPresent();
+  }
+
+  boolean hasLifecycle() {
+    return !lifecycle.isEmpty();
+  }
+
+  /// Whether a rule destroys the earlier versions of a key.
+  public boolean endsVersionsOf(ObjectKey key) {
+    return keepRule.isPresent()
+        || lifecycle.stream()
+            .anyMatch(it ->
+                it.enabled()
+                    && it.noncurrent().isPresent()
+                    && key.value().startsWith(it.filter().prefix().orElse("")));
+  }
+
+  List<Version> versions(List<Listed> history) {
+    return history.stream().map(this::version).toList();
+  }
+
+  Version version(Listed listed) {
+    ObjectRef ref = listed.in(bucket.name());
+    return new Version(
+        Optional.of(ref),
+        listed.deleteMarker(),
+        listed.sizeBytes(),
+        listed.createdMillis(),
+        listed.storedMillis(),
+        () ->
+            records
+                .versions()
+                .find(ref)
+                .map(found -> found.stored().details())
+                .orElse(ObjectDetails.NONE));
+  }
+
+  /// Returns the expiry time of each version in an existing history.
+  Map<ObjectRef, Long> ends(ObjectKey key, List<Version> history) {
+    Map<ObjectRef, Long> ends = new HashMap<>();
+    for (int i = 0; i < history.size(); i++) {
+      ends.put(history.get(i).ref().orElseThrow(), end(key, history, i));
+    }
+    return ends;
+  }
+
+  /// Reports what would be locked, and what would expire sooner, if versions were added to a key.
+  ///
+  /// @param added the new versions, newest first
+  public void ofWrite(ObjectKey key, List<Version> added, BiConsumer<Consequence, String> plan) {
+    if (hasRules()) {
+      List<Listed> present = records.versions().history(bucket.name(), key);
+      compare(
+          key,
+          ends(key, versions(present)),
+          Stream.concat(added.stream(), survivors(present).stream()).toList(),
+          plan);
+    }
+  }
+
+  /// Reports a file that a rule would delete again as soon as it is restored from the trash,
+  /// because it keeps its original date.
+  public void ofUndelete(ObjectKey key, BiConsumer<Consequence, String> plan) {
+    List<Listed> history = hasRules() ? records.versions().history(bucket.name(), key) : List.of();
+    if (history.size() > 1 && end(key, versions(history.subList(1, 2)), 0) <= nowMillis) {
+      plan.accept(Consequence.OVERDUE, bucket.name() + "/" + key);
+    }
+  }
+
+  /// Reports what would be locked, and what would expire sooner, if a history moved to a key and
+  /// replaced the file there.
+  void ofMove(
+      RetentionForecast source,
+      KeyHistory moved,
+      ObjectKey key,
+      List<Listed> present,
+      BiConsumer<Consequence, String> plan) {
+    List<Version> after = new ArrayList<>(source.versions(moved.entries()));
+    // People move a job result in order to keep it, so any expiry is worth reporting.
+    Map<ObjectRef, Long> before =
+        source.bucket.name().system() ? new HashMap<>() : source.ends(moved.key(), after);
+    before.putAll(ends(key, versions(present)));
+    if (present.isEmpty() || present.getFirst().deleteMarker()) {
+      after.addAll(versions(present));
+    } else if (moved.newest().deleteMarker()) {
+      after.addAll(0, versions(present));
+    } else {
+      after.add(Version.markerAt(nowMillis));
+      after.addAll(survivors(present));
+    }
+    compare(key, before, after, plan);
+  }
+
+  /// Returns the entries of a history that remain when a new version or delete marker is added.
+  private List<Version> survivors(List<Listed> history) {
+    return versions(
+        history.stream()
+            .filter(it -> !(it.nullVersion() && bucket.settings().replaces()))
+            .toList());
+  }
+
+  private void compare(
+      ObjectKey key,
+      Map<ObjectRef, Long> before,
+      List<Version> after,
+      BiConsumer<Consequence, String> plan) {
+    String name = bucket.name() + "/" + key;
+    long[] sooner = new long[after.size()];
+    for (int i = 0; i < after.size(); i++) {
+      long end = end(key, after, i);
+      long earlier = after.get(i).ref().map(before::get).orElse(NEVER);
+      sooner[i] = end < earlier || (end <= nowMillis && arrives(after.get(i))) ? end : NEVER;
+    }
+    report(name, sooner[0], Consequence.OVERDUE, Consequence.EXPIRES, plan);
+    report(
+        name,
+        Arrays.stream(sooner).skip(1).min().orElse(NEVER),
+        Consequence.VERSIONS_OVERDUE,
+        Consequence.VERSIONS_EXPIRE,
+        plan);
+    after.stream()
+        .filter(it -> !it.marker() && arrives(it))
+        .findAny()
+        .flatMap(it -> lock(it).retention())
+        .ifPresent(it ->
+            plan.accept(
+                Consequence.LOCKED,
+                "%s (%suntil %s in %s mode)"
+                    .formatted(
+                        name,
+                        after.getFirst().marker() ? "deleted, " : "",
+                        date(it.untilMillis()),
+                        it.mode().name().toLowerCase(Locale.ROOT))));
+  }
+
+  private void report(
+      String name,
+      long end,
+      Consequence overdue,
+      Consequence later,
+      BiConsumer<Consequence, String> plan) {
+    if (end <= nowMillis) {
+      plan.accept(overdue, name);
+    } else if (end != NEVER) {
+      plan.accept(later, name + " (on " + date(end) + ")");
+    }
+  }
+
+  private static LocalDate date(long millis) {
+    return LocalDate.ofInstant(Instant.ofEpochMilli(millis), ZoneOffset.UTC);
+  }
+
+  private long end(ObjectKey key, List<Version> history, int index) {
+    Version version = history.get(index);
+    Optional<Version> successor =
+        index == 0 ? Optional.empty() : Optional.of(history.get(index - 1));
+    return version.marker()
+        ? NEVER
+        : lifetime(key, version, successor, index).endMillis().orElse(NEVER);
+  }
+
+  /// Finds the earliest date at which any rule expires a version. A lock delays the destruction of
+  /// a version, but doesn't stop a lifecycle rule from moving the current version to the trash.
+  ///
+  /// @param successor the next newer version or delete marker; absent for the current version
+  /// @param newer the number of newer versions and delete markers
+  Lifetime lifetime(ObjectKey key, Version version, Optional<Version> successor, long newer) {
+    long dayMillis = Duty.lifecycleDay().toMillis();
+    ToLongFunction<LifecycleRule> due =
+        rule ->
+            successor.isEmpty()
+                ? rule.expiresMillis(version.createdMillis(), dayMillis).orElse(NEVER)
+                : rule.removedMillis(
+                        Math.max(successor.get().createdMillis(), version.createdMillis()),
+                        newer - 1,
+                        dayMillis)
+                    .orElse(NEVER);
+    Optional<LifecycleRule> first = covering(key, version).min(Comparator.comparingLong(due));
+    long dueMillis = first.map(due::applyAsLong).orElse(NEVER);
+    long byLifecycle = successor.isEmpty() ? dueMillis : unlocked(version, dueMillis);
+    long byKeepRule =
+        unlocked(
+            version, keepRule.flatMap(rule -> keptUntil(rule, version, successor)).orElse(NEVER));
+    long end = Math.min(byLifecycle, byKeepRule);
+    return end == NEVER
+        ? new Lifetime(Optional.empty(), Optional.empty())
+        : new Lifetime(Optional.of(end), byLifecycle == end ? first : Optional.empty());
+  }
+
+  /// The enabled lifecycle rules whose filters match a version.
+  Stream<LifecycleRule> covering(ObjectKey key, Version version) {
+    return lifecycle.stream()
+        .filter(rule -> rule.covers(key.value(), version.sizeBytes()))
+        .filter(rule ->
+            rule.filter().tags().isEmpty()
+                || rule.filter().hasTags(version.details().get().tags()));
+  }
+
+  private Optional<Long> keptUntil(Rule rule, Version version, Optional<Version> successor) {
+    if (!rule.byRequests() && successor.isEmpty()) {
+      return Optional.empty();
+    }
+    Count count =
+        version
+            .ref()
+            .flatMap(it ->
+                records.get(
+                    RetentionRecords.COUNTS,
+                    RetentionRecords.countKey(it.bucket(), it.key(), it.version().orElseThrow())))
+            .map(Row::value)
+            .orElse(Count.NONE);
+    return rule.end(
+            version.storedMillis(),
+            successor.map(Version::storedMillis),
+            count.requests(),
+            periodMillis)
+        .map(count::prolong);
+  }
+
+  /// Returns the first time at or after `millis` at which the version isn't locked.
+  private long unlocked(Version version, long millis) {
+    if (millis == NEVER || !bucket.settings().objectLock()) {
+      return millis;
+    }
+    ObjectLock lock = lock(version);
+    return lock.legalHold()
+        ? NEVER
+        : Math.max(millis, lock.retention().map(ObjectLock.Retention::untilMillis).orElse(0L));
+  }
+
+  /// The lock that a version has, or will get when it arrives in the bucket.
+  ObjectLock lock(Version version) {
+    return arrives(version)
+        ? new ObjectLock(bucket.settings().defaultRetention().map(it -> it.from(nowMillis)), false)
+        : version.details().get().lock();
+  }
+
+  private boolean arrives(Version version) {
+    return version.ref().filter(it -> it.bucket().equals(bucket.name())).isEmpty();
+  }
+}

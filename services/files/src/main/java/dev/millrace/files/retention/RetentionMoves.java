@@ -1,0 +1,154 @@
+package dev.millrace.files.retention;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.Text;
+import dev.millrace.client.operation.ChangePlan;
+import dev.millrace.client.operation.MoveOperations.Effect;
+import dev.millrace.client.operation.MoveOperations.Outcome;
+import dev.millrace.client.operation.MoveOperations.Renamed;
+import dev.millrace.files.retention.RetentionRecords.Count;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.Versions;
+import dev.millrace.records.move.Move;
+import dev.millrace.records.move.MoveParticipant;
+import dev.millrace.records.move.MovedKey;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Moves the request counts that extend a version's retention together with the version. A moved
+/// version keeps its date, so the plan also lists the destination's rules and the files that they
+/// would expire or lock. Thread-safe.
+public final class RetentionMoves implements MoveParticipant {
+  private final Catalog catalog;
+  private final Records records;
+  private final Clock clock;
+
+  public RetentionMoves(Catalog catalog, Clock clock) {
+    this.clock = clock;
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+  }
+
+  @Override
+  public List<Effect> plan(Move move) {
+    var plan = new ChangePlan.Builder();
+    Map<BucketName, RetentionForecast> byBucket = new HashMap<>();
+    for (Renamed rename : move.renames()) {
+      RetentionForecast target = byBucket.computeIfAbsent(rename.to().bucket(), this::forecast);
+      if (target.hasRules()) {
+        addFiles(
+            rename,
+            move,
+            byBucket.computeIfAbsent(rename.from().bucket(), this::forecast),
+            target,
+            plan);
+      }
+    }
+    Stream<String> rules =
+        move.renames().stream()
+            .flatMap(it -> Stream.concat(keepRule(it).stream(), lifecycleRules(it)))
+            .distinct()
+            .map(rule -> rule + " will apply. Ages are counted from the files’ original dates.");
+    return Stream.concat(plan.build().items().stream().map(ChangePlan.Item::text), rules)
+        .map(text -> new Effect("retention", Outcome.DIFFERS, text))
+        .toList();
+  }
+
+  private RetentionForecast forecast(BucketName bucket) {
+    return new RetentionForecast(
+        catalog, catalog.query(new CatalogQuery.GetBucket(bucket)), clock.currentMillis());
+  }
+
+  private void addFiles(
+      Renamed rename,
+      Move move,
+      RetentionForecast source,
+      RetentionForecast target,
+      ChangePlan.Builder plan) {
+    Versions versions = records.versions();
+    boolean vacant = versions.isVacant(rename.to());
+    versions
+        .histories(rename.from(), Optional.empty())
+        .forEach(history -> {
+          KeyScope from = KeyScope.of(rename.from().bucket(), history.key());
+          KeyScope to = from.moved(rename.from(), rename.to());
+          if (!to.folder() && !move.changed(versions, from, to)) {
+            var key = new ObjectKey(to.path());
+            List<Listed> present = vacant ? List.of() : versions.history(to.bucket(), key);
+            boolean conflict =
+                !history.newest().deleteMarker()
+                    && !present.isEmpty()
+                    && !present.getFirst().deleteMarker();
+            if (!(move.skips() && conflict)) {
+              target.ofMove(source, history, key, present, plan::add);
+            }
+          }
+        });
+  }
+
+  private Optional<String> keepRule(Renamed rename) {
+    BucketName target = rename.to().bucket();
+    return target.equals(rename.from().bucket())
+        ? Optional.empty()
+        : records
+            .get(RetentionRecords.RULES, target.value())
+            .filter(row -> row.value().endsSomething() && RetentionRecords.applies(row, catalog))
+            .map(_ -> "The expiry rule of bucket " + target);
+  }
+
+  private Stream<String> lifecycleRules(Renamed rename) {
+    BucketName target = rename.to().bucket();
+    return records.get(StoredBucketRules.LIFECYCLES, target.value()).stream()
+        .filter(
+            row -> row.value().bucketId() == catalog.query(new CatalogQuery.GetBucket(target)).id())
+        .flatMap(row -> row.value().rules().stream())
+        .filter(rule ->
+            rule.enabled() && (rule.expiration().isPresent() || rule.noncurrent().isPresent()))
+        .filter(rule -> {
+          String prefix = rule.filter().prefix().orElse("");
+          String to = rename.to().path();
+          return (to.startsWith(prefix) || (rename.to().folder() && prefix.startsWith(to)))
+              && !(target.equals(rename.from().bucket())
+                  && rename.from().path().startsWith(prefix));
+        })
+        .map(rule -> "The lifecycle rule '" + Text.printable(rule.id()) + "' of bucket " + target);
+  }
+
+  @Override
+  public List<RecordChange> follow(Move move, List<MovedKey> keys) {
+    // All keys of one command are in the same bucket.
+    String folder = KeyPaths.commonParent(keys.stream().map(key -> key.from().path()));
+    if (keys.isEmpty()
+        || !records.any(RetentionRecords.COUNTS, keys.getFirst().from().bucket() + "/" + folder)) {
+      return List.of();
+    }
+    List<RecordChange> changes = new ArrayList<>();
+    for (MovedKey key : keys.stream().filter(it -> it.copies().isEmpty()).toList()) {
+      String from = countPrefix(key.from());
+      for (Row<Count> row : records.all(RetentionRecords.COUNTS, from)) {
+        changes.add(RetentionRecords.COUNTS.delete(row));
+        changes.add(
+            RetentionRecords.COUNTS.put(
+                countPrefix(key.to()) + row.key().substring(from.length()), row.value()));
+      }
+    }
+    return changes;
+  }
+
+  private static String countPrefix(KeyScope file) {
+    return RetentionRecords.countPrefix(file.bucket(), new ObjectKey(file.path()));
+  }
+}

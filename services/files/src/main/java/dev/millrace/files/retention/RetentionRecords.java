@@ -1,0 +1,105 @@
+package dev.millrace.files.retention;
+
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.ChangeFeed;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Row;
+import dev.millrace.records.Versions;
+import java.util.Locale;
+import java.util.Optional;
+
+/// The record kinds used for retention, and their key formats.
+final class RetentionRecords {
+  /// An empty value, for records whose key carries all the information.
+  record Mark() {}
+
+  /// The position of the scan over the versions that existed before a rule was set.
+  record Survey(Optional<String> afterKey) {}
+
+  /// The requests and the explicit hold that extend a version's retention.
+  ///
+  /// @param keptUntilMillis the time until which someone has asked to keep the version
+  record Count(long requests, Optional<Long> keptUntilMillis) {
+    static final Count NONE = new Count(0, Optional.empty());
+
+    /// Returns a version's effective expiry time, given the time that its rule assigns.
+    long prolong(long endMillis) {
+      return Math.max(endMillis, keptUntilMillis.orElse(0L));
+    }
+  }
+
+  /// The retention period per request with which the index was built.
+  record Period(long millis) {}
+
+  /// The keep rules, keyed by bucket name. While a bucket has a rule, the catalog writes a
+  /// [#CHANGED] record for each new version in it.
+  static final Kind<Rule> RULES = new Kind<>(ChangeFeed.WATCHED, Rule.class, Kind.Access.NONE);
+
+  /// The keys whose expiry times must be recomputed, as `BUCKET/KEY`.
+  static final Kind<Mark> CHANGED = new Kind<>(ChangeFeed.CHANGED, Mark.class, Kind.Access.NONE);
+
+  /// The index by due time, keyed by `TIME/BUCKET/KEY`. An entry may be too early, but is never too
+  /// late.
+  static final Kind<Mark> DUE = new Kind<>("due-key", Mark.class, Kind.Access.NONE);
+
+  /// The key is the bucket.
+  static final Kind<Survey> SURVEYS = new Kind<>("keep-survey", Survey.class, Kind.Access.NONE);
+
+  /// The key is `BUCKET/KEY`, NUL, and the version.
+  static final Kind<Count> COUNTS = new Kind<>("requests", Count.class, Kind.Access.NONE);
+
+  /// One record, with an empty key.
+  static final Kind<Period> PERIOD = new Kind<>("keep-period", Period.class, Kind.Access.NONE);
+
+  /// The revisions of rules that have been replaced. Many concurrent commands can be conditional on
+  /// the absence of such a record, whereas a condition on the rule itself would have to rewrite the
+  /// rule.
+  static final Kind<Mark> RETIRED = new Kind<>("retired-keep-rule", Mark.class, Kind.Access.NONE);
+
+  private RetentionRecords() {}
+
+  static String name(BucketName bucket, ObjectKey key) {
+    return bucket + "/" + key;
+  }
+
+  static String duePrefix(long millis) {
+    return String.format(Locale.ROOT, "%015d/", millis);
+  }
+
+  static String countPrefix(BucketName bucket, ObjectKey key) {
+    return name(bucket, key) + "\0";
+  }
+
+  static String countKey(BucketName bucket, ObjectKey key, VersionId version) {
+    return countPrefix(bucket, key) + version;
+  }
+
+  /// Returns a change that must be committed with every change to a rule.
+  static RecordChange retire(Row<Rule> rule) {
+    return RETIRED.put(Long.toString(rule.revision()), new Mark());
+  }
+
+  /// Returns a no-op change that fails if the rule has changed since it was read.
+  static RecordChange stillInForce(Row<Rule> rule) {
+    return RETIRED.delete(Long.toString(rule.revision())).expecting(0);
+  }
+
+  static RecordChange beginSurvey(BucketName bucket) {
+    return SURVEYS.put(bucket.value(), new Survey(Optional.empty()));
+  }
+
+  /// Returns the rule for the results of jobs that have no named output.
+  static Rule ofResults(long bucketId) {
+    return new Rule(bucketId, Optional.empty(), true, 0);
+  }
+
+  /// Returns whether a stored rule belongs to the current bucket with that name, and not to an
+  /// earlier one.
+  static boolean applies(Row<Rule> rule, Catalog catalog) {
+    return new Versions(catalog).hasBucket(new BucketName(rule.key()), rule.value().bucketId());
+  }
+}

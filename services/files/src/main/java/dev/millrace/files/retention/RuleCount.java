@@ -1,0 +1,96 @@
+package dev.millrace.files.retention;
+
+import dev.millrace.client.operation.RetentionOperations.KeepRule;
+import dev.millrace.client.operation.RetentionOperations.RuleEffect;
+import dev.millrace.files.retention.ExpiryPlan.Entry;
+import dev.millrace.files.retention.RetentionRecords.Count;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Listed;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// Counts the versions in a bucket that a keep rule would expire.
+final class RuleCount implements Predicate<Entry> {
+  /// The maximum number of versions to read.
+  private static final int COUNTED_VERSIONS = 500_000;
+
+  private final Records records;
+  private final BucketName bucket;
+  private final Rule rule;
+  private final long periodMillis;
+  private final long firstMillis;
+  private final boolean hasCounts;
+  private long seen;
+  private long due;
+  private long dueBytes;
+  private long later;
+
+  private RuleCount(
+      Records records, BucketName bucket, Rule rule, long periodMillis, long nowMillis) {
+    this.records = records;
+    this.bucket = bucket;
+    this.rule = rule;
+    this.periodMillis = periodMillis;
+    this.firstMillis = Math.max(rule.notBeforeMillis(), nowMillis);
+    this.hasCounts =
+        !records
+            .list(RetentionRecords.COUNTS, bucket + "/", Optional.empty(), 1)
+            .entries()
+            .isEmpty();
+  }
+
+  static RuleCount of(
+      Catalog catalog, BucketName bucket, Rule rule, long periodMillis, long nowMillis) {
+    var count = new RuleCount(new Records(catalog), bucket, rule, periodMillis, nowMillis);
+    if (rule.endsSomething()) {
+      History.visit(catalog, bucket, "", count);
+    }
+    return count;
+  }
+
+  /// Returns the number of versions that expire as soon as the rule takes effect.
+  long due() {
+    return due;
+  }
+
+  long dueBytes() {
+    return dueBytes;
+  }
+
+  /// Whether all versions were counted.
+  boolean whole() {
+    return seen <= COUNTED_VERSIONS;
+  }
+
+  RuleEffect effect(KeepRule view) {
+    return new RuleEffect(view, firstMillis, due, dueBytes, later, whole());
+  }
+
+  @Override
+  public boolean test(Entry entry) {
+    Listed listed = entry.listed();
+    Optional<Long> end = listed.deleteMarker() ? Optional.empty() : end(entry, Count.NONE);
+    if (hasCounts && end.filter(at -> at <= firstMillis).isPresent()) {
+      String key = RetentionRecords.countKey(bucket, listed.key(), listed.version());
+      end =
+          end(entry, records.get(RetentionRecords.COUNTS, key).map(Row::value).orElse(Count.NONE));
+    }
+    if (end.filter(at -> at <= firstMillis).isPresent()) {
+      due++;
+      dueBytes += listed.sizeBytes();
+    } else if (end.isPresent()) {
+      later++;
+    }
+    seen++;
+    return whole();
+  }
+
+  private Optional<Long> end(Entry entry, Count count) {
+    return rule.end(
+            entry.listed().storedMillis(), entry.replacedMillis(), count.requests(), periodMillis)
+        .map(count::prolong);
+  }
+}

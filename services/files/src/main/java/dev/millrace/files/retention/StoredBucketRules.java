@@ -1,0 +1,115 @@
+package dev.millrace.files.retention;
+
+import dev.millrace.base.Clock;
+import dev.millrace.client.BucketRules;
+import dev.millrace.client.LifecycleRule;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Permission;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.ExpiringCache;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.audit.Audit;
+import java.util.List;
+
+/// Keeps the lifecycle rules and the tags of buckets as general records. Thread-safe.
+public final class StoredBucketRules {
+  /// A bucket's lifecycle rules. Like its tags, they don't apply to a later bucket with the same
+  /// name.
+  record Lifecycle(long bucketId, List<LifecycleRule> rules) {}
+
+  record Tags(long bucketId, List<BucketRules.Tag> tags) {}
+
+  /// The key is the name of the bucket.
+  static final Kind<Lifecycle> LIFECYCLES =
+      new Kind<>("lifecycle", Lifecycle.class, Kind.Access.NONE);
+
+  private static final Kind<Tags> TAGS = new Kind<>("bucket-tags", Tags.class, Kind.Access.NONE);
+
+  private final Catalog catalog;
+  private final Records records;
+  private final Audit audit;
+  private final ExpiringCache<BucketName, List<LifecycleRule>> recent;
+
+  public StoredBucketRules(Catalog catalog, Audit audit, Clock clock) {
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+    this.audit = audit;
+    this.recent = new ExpiringCache<>(clock);
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(LIFECYCLES, TAGS);
+  }
+
+  /// Returns the bucket rules for an administrator, and fails with `ACCESS_DENIED` for anyone else.
+  /// The S3 endpoint acts as an administrator once its guard has allowed the request.
+  public BucketRules of(Caller caller) {
+    Permission.ADMINISTRATOR.check(caller, "lifecycle");
+    return new OfCaller(caller);
+  }
+
+  static List<LifecycleRule> lifecycle(Records records, BucketName bucket, long bucketId) {
+    return records
+        .get(LIFECYCLES, bucket.value())
+        .map(Row::value)
+        .filter(it -> it.bucketId() == bucketId)
+        .map(Lifecycle::rules)
+        .orElse(List.of());
+  }
+
+  private long id(BucketName bucket) {
+    return catalog.query(new CatalogQuery.GetBucket(bucket)).id();
+  }
+
+  private final class OfCaller implements BucketRules {
+    private final Caller caller;
+
+    OfCaller(Caller caller) {
+      this.caller = caller;
+    }
+
+    @Override
+    public List<LifecycleRule> lifecycle(BucketName bucket) {
+      return StoredBucketRules.lifecycle(records, bucket, id(bucket));
+    }
+
+    @Override
+    public List<LifecycleRule> recentLifecycle(BucketName bucket) {
+      return recent.get(bucket, this::lifecycle);
+    }
+
+    @Override
+    public void setLifecycle(BucketName bucket, List<LifecycleRule> rules) {
+      var value = new Lifecycle(id(bucket), rules);
+      records.change(
+          rules.isEmpty()
+              ? LIFECYCLES.delete(bucket.value())
+              : LIFECYCLES.put(bucket.value(), value),
+          audit.entry(caller, "set-lifecycle", bucket + " rules=" + rules.size()));
+      recent.clear();
+    }
+
+    @Override
+    public List<Tag> tags(BucketName bucket) {
+      long id = id(bucket);
+      return records
+          .get(TAGS, bucket.value())
+          .map(Row::value)
+          .filter(it -> it.bucketId() == id)
+          .map(Tags::tags)
+          .orElse(List.of());
+    }
+
+    @Override
+    public void setTags(BucketName bucket, List<Tag> tags) {
+      var value = new Tags(id(bucket), tags);
+      records.change(
+          tags.isEmpty() ? TAGS.delete(bucket.value()) : TAGS.put(bucket.value(), value),
+          audit.entry(caller, "tag-bucket", bucket.value()));
+    }
+  }
+}

@@ -1,0 +1,224 @@
+package dev.millrace.files.uploads;
+
+import static dev.millrace.files.uploads.OpenUpload.FINISHED;
+import static dev.millrace.files.uploads.OpenUpload.OPEN;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.UploadOperations.Upload;
+import dev.millrace.content.ContentStore;
+import dev.millrace.content.ContentWriter;
+import dev.millrace.content.ContentWriter.Written;
+import dev.millrace.content.ResumableMd5;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Content;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.ObjectDetails;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.UploadPart;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.WrappedKey;
+import dev.millrace.model.WriteOrder;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.Precondition;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.wire.seal.MasterKeys;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Writes the next part of an upload, and commits it together with the upload's record. If two
+/// writers start at the same offset, only one succeeds. Thread-safe.
+record PartWriter(
+    Records records,
+    StoredParts parts,
+    ContentStore content,
+    MasterKeys keys,
+    IdSource ids,
+    Clock clock) {
+  /// A part ends after this many bytes, or at the first chunk boundary after [#PART_TIME]. A node
+  /// that is killed loses only the part that it is writing.
+  private static final long PART_BYTES = 32L * Limits.CHUNK_BYTES;
+
+  private static final Duration PART_TIME = Duration.ofSeconds(10);
+
+  /// With this many parts, the manifest of the largest file still fits into a command.
+  private static final int MAX_PARTS = 100_000;
+
+  /// Stores one part, starting with the block that `body` has already read. The last part commits
+  /// the file.
+  ///
+  /// @throws MillraceException `INPUT_CHANGED` if the record has changed since it was read
+  Upload write(Row<OpenUpload> row, UploadBody body) {
+    OpenUpload open = row.value();
+    if (open.parts() >= MAX_PARTS) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE,
+          "upload: it has " + MAX_PARTS + " parts: begin a new one, and send more in each request");
+    }
+    WrappedKey key = open.sealed().dataKey(keys);
+    ResumableMd5 md5 = open.sealed().resumeMd5(keys);
+    Written written = fill(open, key, md5, body);
+    Precondition condition =
+        body.endsFile() ? requireUnchanged(row, written) : new Precondition.None();
+    try {
+      return body.endsFile()
+          ? commitFile(row, key, written, condition)
+          : commitPart(row, key, md5, written);
+    } catch (MillraceException e) {
+      if (!Catalog.inDoubt(e)) {
+        content.discard(written.content());
+      }
+      throw e.code() == ErrorCode.PRECONDITION_FAILED
+          ? new MillraceException(
+              ErrorCode.INPUT_CHANGED,
+              "upload: another request has changed it in the meantime: ask for its offset again",
+              e)
+          : e;
+    }
+  }
+
+  /// Cancels an upload that would replace a file stored after its cutoff. Identical content is
+  /// accepted, because a client repeats a small upload if the response was lost.
+  ///
+  /// @return the condition under which this check still holds at the commit
+  private Precondition requireUnchanged(Row<OpenUpload> row, Written last) {
+    Upload upload = row.value().upload();
+    if (row.value().cutoff().isEmpty()) {
+      return new Precondition.None();
+    }
+    Optional<String> etag =
+        records
+            .versions()
+            .find(ObjectRef.current(upload.bucket(), upload.key()))
+            .map(StoredVersion::etag);
+    if (etag.isEmpty()) {
+      return new Precondition.Absent();
+    }
+    if (!etag.equals(last.md5())
+        && records
+            .versions()
+            .changedSince(KeyScope.of(upload.bucket(), upload.key()), row.value().cutoff())) {
+      content.discard(last.content());
+      records.change(OPEN.delete(row.key()));
+      parts.destroy(row.key());
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "upload: someone saved a file with this name in the meantime: check that file before you try again");
+    }
+    return new Precondition.Matches(etag.get());
+  }
+
+  /// Writes a part's chunks as pieces of the final version, so that they follow its bucket's
+  /// storage policy and `catalog rebuild` can find the file.
+  private Written fill(OpenUpload open, WrappedKey key, ResumableMd5 md5, UploadBody body) {
+    Upload upload = open.upload();
+    boolean whole = open.parts() == 0 && body.endsFile();
+    VersionId version = VersionId.parse(upload.id());
+    ContentWriter writer =
+        content.write(
+            new WriteOrder(
+                upload.bucket(), upload.key(), version, key, open.parts(), whole, true, false),
+            md5);
+    try {
+      long startNanos = clock.nanoTime();
+      long takenBytes = body.writeTo(writer);
+      while (!isFull(takenBytes, startNanos) && body.next()) {
+        takenBytes += body.writeTo(writer);
+      }
+      return writer.finish(body.endsFile());
+    } finally {
+      writer.abort();
+    }
+  }
+
+  private boolean isFull(long takenBytes, long startNanos) {
+    return takenBytes >= PART_BYTES
+        || (takenBytes % Limits.CHUNK_BYTES == 0
+            && clock.nanoTime() - startNanos >= PART_TIME.toNanos());
+  }
+
+  private Upload commitPart(
+      Row<OpenUpload> row, WrappedKey key, ResumableMd5 md5, Written written) {
+    OpenUpload open = row.value();
+    if (open.parts() == 0) {
+      parts.ensureBucket();
+    }
+    Upload after = open.advanced(written.sizeBytes(), UploadExpiry.ofOpen(clock));
+    var next =
+        new OpenUpload(
+            after,
+            open.modified(),
+            open.parts() + 1,
+            SealedState.of(key, md5, keys, ids),
+            open.cutoff());
+    VersionId id = new VersionId(ids.timeOrdered());
+    var part =
+        Stored.plain(written.sizeBytes(), id.toString(), written.content(), key, Optional.empty())
+            .withMetadata(UploadPart.metadata(after.bucket()));
+    records.change(
+        List.of(OPEN.replace(row, next)),
+        new CatalogCommand.CommitVersion(
+            BucketName.UPLOADS,
+            StoredParts.key(row.key(), open.parts()),
+            id,
+            part,
+            new Precondition.None()));
+    return after;
+  }
+
+  private Upload commitFile(
+      Row<OpenUpload> row, WrappedKey key, Written last, Precondition condition) {
+    OpenUpload open = row.value();
+    Upload after = open.advanced(last.sizeBytes(), UploadExpiry.ofFinished(clock));
+    var file =
+        new Stored(
+            after.lengthBytes(),
+            last.md5().orElseThrow(),
+            open.parts() == 0 ? last.content() : joined(row, (Content.Chunked) last.content()),
+            key,
+            Map.of(),
+            Optional.empty(),
+            new FileAttributes(
+                FileAttributes.Kind.FILE,
+                open.modified().map(Instant::parse),
+                Optional.empty(),
+                false),
+            ObjectDetails.NONE);
+    records.change(
+        List.of(OPEN.delete(row), FINISHED.put(row.key(), after)),
+        new CatalogCommand.CommitVersion(
+            after.bucket(), after.key(), VersionId.parse(after.id()), file, condition));
+    if (open.parts() > 0) {
+      parts.destroy(row.key());
+    }
+    return after;
+  }
+
+  private Content joined(Row<OpenUpload> row, Content.Chunked last) {
+    Optional<Manifest> earlier =
+        parts
+            .manifest(row.key(), row.value().parts())
+            .filter(found -> found.sizeBytes() == row.value().upload().offsetBytes());
+    if (earlier.isEmpty()) {
+      records.change(OPEN.delete(row));
+      throw new MillraceException(
+          ErrorCode.NO_SUCH_RECORD, "upload: its earlier parts were removed: start a new one");
+    }
+    Manifest all = Manifest.concatenation(List.of(earlier.get(), last.manifest()));
+    // Only the last part has chunks that the catalog does not count yet, so only its age matters.
+    return new Content.Chunked(
+        new Manifest(all.extents(), all.shortfall(), last.manifest().leasedMillis()));
+  }
+}

@@ -1,0 +1,40 @@
+package dev.millrace.files.uploads;
+
+import dev.millrace.base.Waits;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/// Tracks the requests that are currently storing upload data at this gateway. A client whose
+/// connection has broken asks for the offset immediately, while its last bytes are still being
+/// stored. Waiting for them saves the client a conflict. Nothing else depends on this class.
+/// Thread-safe.
+final class RunningAppends {
+  private static final Duration LONGEST_WAIT = Duration.ofSeconds(3);
+
+  private final Map<String, CountDownLatch> running = new ConcurrentHashMap<>();
+
+  <T> T run(String upload, Supplier<T> append) {
+    CountDownLatch ended = new CountDownLatch(1);
+    running.put(upload, ended);
+    try {
+      return append.get();
+    } finally {
+      running.remove(upload, ended);
+      ended.countDown();
+    }
+  }
+
+  /// Waits briefly for an upload's latest request to finish.
+  void await(String upload) {
+    CountDownLatch ended = running.get(upload);
+    try {
+      var _ = ended == null || ended.await(LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      throw Waits.interrupted("upload: interrupted: try again", e);
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package dev.millrace.files.uploads;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.Limits;
+import dev.millrace.client.ObjectStore;
+import dev.millrace.content.MultipartRows;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Records;
+import dev.millrace.records.Versions;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// A resumable or multipart upload that is still in progress.
+///
+/// @param parts the folder that holds its parts
+/// @param abort aborts the upload, unless it has already finished
+public record UnfinishedUpload(KeyScope file, KeyScope parts, Runnable abort) {
+  /// The uploads of the files that a scope covers.
+  public static List<UnfinishedUpload> within(Catalog catalog, KeyScope scope) {
+    var records = new Records(catalog);
+    Stream<UnfinishedUpload> resumable =
+        records.stream(OpenUpload.OPEN, "")
+            .map(row ->
+                new UnfinishedUpload(
+                    KeyScope.of(row.value().upload().bucket(), row.value().upload().key()),
+                    new KeyScope(BucketName.UPLOADS, row.key() + "/"),
+                    () -> {
+                      records.change(OpenUpload.OPEN.delete(row.key()));
+                      new StoredParts(catalog).destroy(row.key());
+                    }));
+    Stream<UnfinishedUpload> multipart =
+        Versions.unlessMissing(() -> catalog.query(new CatalogQuery.GetBucket(scope.bucket())))
+            .stream()
+            .flatMap(bucket -> multipart(new MultipartRows(catalog), bucket, scope.path()));
+    return Stream.concat(resumable, multipart).filter(upload -> scope.covers(upload.file)).toList();
+  }
+
+  private static Stream<UnfinishedUpload> multipart(
+      MultipartRows rows, Bucket bucket, String prefix) {
+    return Page.<ObjectStore.ListedUpload>stream(last ->
+            rows.list(
+                bucket.id(),
+                prefix,
+                last.map(it -> new ListRequest.Cursor(it.key().value(), Optional.of(it.id()))),
+                Limits.PAGE_ENTRIES))
+        .map(upload ->
+            new UnfinishedUpload(
+                KeyScope.of(bucket.name(), upload.key()),
+                new KeyScope(BucketName.UPLOADS, MultipartRows.FOLDER + "/" + upload.id() + "/"),
+                () -> abort(rows, bucket, upload)));
+  }
+
+  private static void abort(MultipartRows rows, Bucket bucket, ObjectStore.ListedUpload upload) {
+    Failures.tolerating(
+        ErrorCode.NO_SUCH_RECORD, () -> rows.abort(bucket.id(), upload.key(), upload.id()));
+  }
+}

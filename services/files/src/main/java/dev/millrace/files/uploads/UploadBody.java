@@ -1,0 +1,81 @@
+package dev.millrace.files.uploads;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.content.ContentWriter;
+import java.io.IOException;
+import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the body of one request in blocks. A failure of the stream ends the body, so that the
+/// bytes before it can be stored. Not thread-safe.
+final class UploadBody {
+  private final InputStream source;
+  private final byte[] block;
+  private long missingBytes;
+  private int filled;
+  private boolean ended;
+  private @Nullable IOException failure;
+
+  /// @param missingBytes the number of bytes that the upload still needs
+  UploadBody(InputStream source, long missingBytes) {
+    this.source = source;
+    this.missingBytes = missingBytes;
+    this.block = new byte[(int) Math.min(Limits.FRAME_BYTES, missingBytes)];
+  }
+
+  static MillraceException tooLong() {
+    return new MillraceException(
+        ErrorCode.TOO_LARGE,
+        "upload: the body goes past the length that was declared: send only the missing bytes, or begin a new upload");
+  }
+
+  /// Reads the next block, which is full unless it is the last one.
+  ///
+  /// @return whether the block has any bytes
+  /// @throws MillraceException `TOO_LARGE`, instead of returning the file's last block, if more
+  ///   data follows it
+  boolean next() {
+    filled = 0;
+    try {
+      while (!ended && missingBytes > 0 && filled < block.length) {
+        int count = source.read(block, filled, (int) Math.min(block.length - filled, missingBytes));
+        ended = count < 0;
+        filled += Math.max(count, 0);
+        missingBytes -= Math.max(count, 0);
+      }
+      if (!ended && missingBytes == 0) {
+        ended = true;
+        if (source.read() >= 0) {
+          throw tooLong();
+        }
+      }
+    } catch (IOException e) {
+      ended = true;
+      failure = e;
+    }
+    return filled > 0;
+  }
+
+  /// Writes the block, and returns its length.
+  int writeTo(ContentWriter writer) {
+    writer.write(block, 0, filled);
+    return filled;
+  }
+
+  /// Whether the block is the end of the file.
+  boolean endsFile() {
+    return missingBytes == 0;
+  }
+
+  /// Throws INCOMPLETE_BODY when the stream failed before the end of the file.
+  void requireWhole() {
+    if (failure != null && !endsFile()) {
+      throw new MillraceException(
+          ErrorCode.INCOMPLETE_BODY,
+          "upload: the request was interrupted, but the data received so far was saved: request the offset and send the rest",
+          failure);
+    }
+  }
+}

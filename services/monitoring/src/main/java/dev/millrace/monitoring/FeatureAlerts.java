@@ -1,0 +1,38 @@
+package dev.millrace.monitoring;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.monitoring.events.EventHealth;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.duty.DutyRun;
+import dev.millrace.records.Records;
+import dev.millrace.rights.accounts.DepartureCheck;
+import dev.millrace.rights.quotas.StoredQuotas;
+import dev.millrace.rules.RuleRecords;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+/// Collects the alerts about quotas, rules, events and sign-in for the node that sends alerts.
+public final class FeatureAlerts {
+  private FeatureAlerts() {}
+
+  /// Returns a function that adds these alerts to the ones that `rules` produces. While the catalog
+  /// is unavailable, previously reported alerts are kept, so that the other alerts can still be
+  /// sent.
+  public static UnaryOperator<Map<String, String>> and(
+      Catalog catalog, UnaryOperator<Map<String, String>> rules) {
+    return told -> {
+      Map<String, String> alerts = new TreeMap<>(rules.apply(told));
+      try {
+        alerts.putAll(new StoredQuotas(catalog).alerts(told));
+        alerts.putAll(new RuleRecords(new Records(catalog)).alerts());
+        alerts.putAll(new EventHealth(catalog).alerts());
+        alerts.putAll(DepartureCheck.alerts(new Records(catalog)));
+      } catch (MillraceException e) {
+        DutyRun.failed(e);
+        told.forEach(alerts::putIfAbsent);
+      }
+      return alerts;
+    };
+  }
+}

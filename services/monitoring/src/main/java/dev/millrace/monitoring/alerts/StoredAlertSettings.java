@@ -1,0 +1,173 @@
+package dev.millrace.monitoring.alerts;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.AlertOperations.AlertSettings;
+import dev.millrace.client.operation.AlertOperations.ChangeAlertSettings;
+import dev.millrace.http.client.WebhookClient;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.SealedSecret;
+import dev.millrace.records.audit.Audit;
+import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.seal.MasterKeys;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/// The alert destinations in the catalog: those that an administrator has saved, and a copy of each
+/// master's `[alerts]` settings. Thread-safe. See decision 245.
+///
+/// Saved destinations take precedence. Without them, a master uses its own settings, and takes a
+/// webhook or an email address that it lacks from the newest copy that has one.
+public record StoredAlertSettings(Records records, MasterKeys keys) {
+  private static final String KEY = "settings";
+  private static final int MAX_URL_CHARACTERS = 4096;
+
+  /// [AlertDestinations] with the webhook's URL encrypted.
+  record Encrypted(Optional<SealedSecret> webhook, String format, Optional<String> email) {}
+
+  record FileCopy(String node, Encrypted destinations) {}
+
+  /// @param files newest first
+  record Stored(Optional<Encrypted> saved, List<FileCopy> files) {}
+
+  private static final Kind<Stored> KIND =
+      new Kind<>("alert-settings", Stored.class, Kind.Access.ACCOUNTS)
+          .since(FeatureFormat.RELEASE_07);
+
+  public static List<Kind<?>> kinds() {
+    return List.of(KIND);
+  }
+
+  /// Returns the destinations that a master should use, given its own `[alerts]` settings.
+  public AlertDestinations effective(AlertDestinations own) {
+    return effective(load().value(), own);
+  }
+
+  private AlertDestinations effective(Stored stored, AlertDestinations own) {
+    return stored
+        .saved()
+        .map(this::decrypt)
+        .orElseGet(() ->
+            stored.files().stream()
+                .map(copy -> decrypt(copy.destinations()))
+                .reduce(own, AlertDestinations::or));
+  }
+
+  /// Updates the copy of a master's settings. If they have changed, the copies of former masters
+  /// are dropped. Settings that no master had before also replace the saved destinations, so that
+  /// editing `millrace.toml` always has an effect, while merely restarting or adding a master has
+  /// none.
+  public void copyFile(
+      String node, AlertDestinations file, Predicate<String> isMaster, Audit audit) {
+    Records.retry(() -> {
+      Row<Stored> row = load();
+      List<FileCopy> copies = new ArrayList<>(row.value().files());
+      Predicate<FileCopy> own = copy -> copy.node().equals(node);
+      Predicate<FileCopy> same = copy -> decrypt(copy.destinations()).equals(file);
+      if (file.isEmpty()
+          ? copies.stream().noneMatch(own)
+          : copies.stream().anyMatch(own.and(same))) {
+        return;
+      }
+      boolean isNew = !file.isEmpty() && copies.stream().noneMatch(same);
+      copies.removeIf(own.or(copy -> !isMaster.test(copy.node())));
+      if (!file.isEmpty()) {
+        copies.addFirst(new FileCopy(node, encrypt(file)));
+      }
+      store(
+          row,
+          new Stored(isNew ? Optional.empty() : row.value().saved(), copies),
+          audit.entry(
+              Caller.HOME, "change-alert-settings", "millrace.toml of " + node + ": " + file));
+    });
+  }
+
+  public AlertSettings describe() {
+    Stored stored = load().value();
+    AlertDestinations destinations = effective(stored, AlertDestinations.NONE);
+    return new AlertSettings(
+        destinations.webhookServer(),
+        destinations.format(),
+        destinations.email(),
+        stored.saved().isPresent());
+  }
+
+  /// Applies a change to the current destinations and saves the result.
+  ///
+  /// @param validator throws if the format or the email address is invalid
+  public void change(
+      Caller caller,
+      ChangeAlertSettings change,
+      Consumer<AlertDestinations> validator,
+      Audit audit) {
+    Records.retry(() -> {
+      Row<Stored> row = load();
+      AlertDestinations before = effective(row.value(), AlertDestinations.NONE);
+      var after =
+          new AlertDestinations(
+              change.webhook().map(StoredAlertSettings::parseWebhook).orElse(before.webhook()),
+              change.format().orElse(before.format()),
+              change.email().or(before::email).filter(address -> !address.isEmpty()));
+      validator.accept(after);
+      store(
+          row,
+          new Stored(Optional.of(encrypt(after)), row.value().files()),
+          audit.entry(caller, "change-alert-settings", after.toString()));
+    });
+  }
+
+  /// Deletes the saved destinations.
+  public void reset(Caller caller, Audit audit) {
+    Records.retry(() -> {
+      Row<Stored> row = load();
+      if (row.value().saved().isPresent()) {
+        var after = new Stored(Optional.empty(), row.value().files());
+        String now = effective(after, AlertDestinations.NONE).toString();
+        store(row, after, audit.entry(caller, "reset-alert-settings", now));
+      }
+    });
+  }
+
+  /// Parses a webhook URL. The error message omits the text, which may be a mistyped secret.
+  private static Optional<URI> parseWebhook(String text) {
+    Optional<URI> url = WebhookClient.parse(text);
+    if (!text.isEmpty() && (url.isEmpty() || text.length() > MAX_URL_CHARACTERS)) {
+      throw MillraceException.invalid(
+          "alert webhook: it must be an HTTP or HTTPS URL without a user name: use a value such as https://example.org/hook");
+    }
+    return url;
+  }
+
+  private Row<Stored> load() {
+    return records
+        .get(KIND, KEY)
+        .orElseGet(() -> new Row<>(KEY, 0, new Stored(Optional.empty(), List.of())));
+  }
+
+  private void store(Row<Stored> before, Stored after, RecordChange auditEntry) {
+    records.change(KIND.replace(before, after), auditEntry);
+  }
+
+  private Encrypted encrypt(AlertDestinations plain) {
+    return new Encrypted(
+        plain.webhook().map(url -> SealedSecret.of(url.toString().getBytes(UTF_8), keys)),
+        plain.format(),
+        plain.email());
+  }
+
+  private AlertDestinations decrypt(Encrypted stored) {
+    return new AlertDestinations(
+        stored.webhook().map(secret -> URI.create(new String(secret.open(keys), UTF_8))),
+        stored.format(),
+        stored.email());
+  }
+}

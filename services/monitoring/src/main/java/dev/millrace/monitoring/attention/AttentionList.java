@@ -1,0 +1,131 @@
+package dev.millrace.monitoring.attention;
+
+import dev.millrace.analyses.OpenFindings;
+import dev.millrace.analyses.OpenFindings.Marked;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.AttentionOperations;
+import dev.millrace.client.operation.AttentionOperations.Item;
+import dev.millrace.client.operation.AttentionOperations.Items;
+import dev.millrace.client.operation.AttentionOperations.Marks;
+import dev.millrace.client.operation.AttentionOperations.Seen;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.records.Handlers;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.audit.Audit;
+import dev.millrace.wire.FeatureFormat;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Implements [AttentionOperations], the list of items that need a user's attention. The list is
+/// computed for each request from what the caller may currently read. Only the "seen" marks are
+/// stored, and they contain no paths. Thread-safe.
+public record AttentionList(
+    Records records, OpenFindings findings, OwnItems own, Audit audit, Clock clock) {
+  /// The items that one account has marked as seen for itself only.
+  ///
+  /// @param ids the item ids, oldest first
+  record SeenItems(List<String> ids) {}
+
+  /// The key is the id of the account.
+  static final Kind<SeenItems> KIND =
+      new Kind<>("seen-items", SeenItems.class, Kind.Access.NONE).since(FeatureFormat.MOVES);
+
+  /// Beyond this limit the oldest marks are dropped, and their items may reappear.
+  private static final int MAX_MARKS = 2000;
+
+  public static List<Kind<?>> kinds() {
+    return List.of(KIND);
+  }
+
+  public void addTo(Handlers handlers) {
+    handlers.add(AttentionOperations.LIST, (caller, _) -> list(caller));
+    handlers.addAction(AttentionOperations.MARK_SEEN, this::mark);
+    handlers.add(
+        AttentionOperations.GET_FINDING,
+        (caller, it) -> findings.get(caller, it.job(), marked(caller)));
+  }
+
+  private Set<String> marked(Caller caller) {
+    return records
+        .get(KIND, caller.id())
+        .map(row -> Set.copyOf(row.value().ids()))
+        .orElse(Set.of());
+  }
+
+  private Items list(Caller caller) {
+    Set<String> marked = marked(caller);
+    Items recordings = findings.list(caller, marked);
+    return new Items(
+        Stream.concat(
+                recordings.items().stream(),
+                own.of(caller, marked).stream().filter(item -> !marked.contains(item.id())))
+            .toList(),
+        recordings.recordings(),
+        recordings.more(),
+        recordings.hasAnalyses());
+  }
+
+  private void mark(Caller caller, Marks request) {
+    if (request.ids().size() > AttentionOperations.MOST_MARKED) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE,
+          "items: more than " + AttentionOperations.MOST_MARKED + ": mark fewer at a time");
+    }
+    Optional<Seen> seen =
+        request.undo()
+            ? Optional.empty()
+            : Optional.of(new Seen(caller.name(), clock.currentMillis()));
+    Map<String, String> subjects = new LinkedHashMap<>();
+    Map<String, Item> others = new HashMap<>();
+    own.of(caller, Set.of()).forEach(item -> others.put(OwnItems.stem(item.id()), item));
+    boolean known = false;
+    for (String id : request.ids()) {
+      Item other = others.get(OwnItems.stem(id));
+      Marked marked =
+          other != null
+              ? new Marked.Personal(OwnItems.subject(other))
+              : OpenFindings.jobOf(id)
+                  .map(job -> findings.mark(caller, job, seen))
+                  .orElseGet(Marked.Unknown::new);
+      known |= !(marked instanceof Marked.Unknown);
+      if (marked instanceof Marked.Personal(String subject)) {
+        subjects.put(id, subject);
+      }
+    }
+    if (!known) {
+      throw new MillraceException(
+          ErrorCode.NO_SUCH_RECORD, "item: it has changed or no longer exists: reload the list");
+    }
+    if (!subjects.isEmpty()) {
+      Records.retry(() -> store(caller, subjects, request.undo()));
+    }
+  }
+
+  /// @param subjects descriptions for the audit log, by item id
+  private SeenItems store(Caller caller, Map<String, String> subjects, boolean undo) {
+    Optional<Row<SeenItems>> row = records.get(KIND, caller.id());
+    List<String> ids = new ArrayList<>(row.map(it -> it.value().ids()).orElse(List.of()));
+    List<RecordChange> changes = new ArrayList<>();
+    subjects.forEach((id, subject) -> {
+      if (undo ? ids.remove(id) : (!ids.contains(id) && ids.add(id))) {
+        changes.add(audit.entry(caller, undo ? "mark-unseen" : "mark-seen", subject));
+      }
+    });
+    var after = new SeenItems(ids.subList(Math.max(0, ids.size() - MAX_MARKS), ids.size()));
+    changes.add(
+        row.map(it -> KIND.replace(it, after)).orElseGet(() -> KIND.create(caller.id(), after)));
+    records.change(changes);
+    return after;
+  }
+}

@@ -1,0 +1,207 @@
+package dev.millrace.monitoring.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.Text;
+import dev.millrace.client.operation.HealthOperations;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Handlers;
+import java.net.URLEncoder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// Reports backup problems for `health` and for alerts. A failed or overdue backup makes the store
+/// unhealthy only if backups are scheduled. Thread-safe.
+public final class BackupHealth {
+
+  /// The age at which a backup counts as overdue if there is no schedule, or if its disk is one of
+  /// several in rotation.
+  private static final Duration OLD_AFTER = Duration.ofDays(30);
+
+  private final BackupRecords records;
+  private final DiskRecords disks;
+  private final Clock clock;
+
+  public BackupHealth(Catalog catalog, Clock clock) {
+    this.records = new BackupRecords(catalog);
+    this.disks = new DiskRecords(catalog, clock);
+    this.clock = clock;
+  }
+
+  public void addTo(Handlers handlers) {
+    handlers.add(HealthOperations.LAST_BACKUP, (_, _) -> lastBackup());
+  }
+
+  private HealthOperations.LastBackup lastBackup() {
+    List<Long> all = new ArrayList<>();
+    List<Long> separate = new ArrayList<>();
+    boolean allShared = true;
+    for (BackupRecords.StoredTarget target : records.targets()) {
+      if (target.lastGoodMillis().isEmpty()) {
+        continue;
+      }
+      all.add(target.lastGoodMillis().get());
+      if (!target.address().startsWith("/")) {
+        separate.add(target.lastGoodMillis().get());
+      }
+      List<StoredDisk> good =
+          disks.of(target.address()).stream()
+              .filter(it -> it.lastGoodMillis().isPresent())
+              .toList();
+      good.stream()
+          .filter(it -> !it.onStoreDisk().orElse(true))
+          .forEach(it -> it.lastGoodMillis().ifPresent(separate::add));
+      allShared &= !good.isEmpty() && good.stream().allMatch(it -> it.onStoreDisk().orElse(false));
+    }
+    return new HealthOperations.LastBackup(
+        all.stream().max(Long::compare),
+        separate.stream().max(Long::compare),
+        allShared && !all.isEmpty());
+  }
+
+  private Stream<Problem> ofSharedDisks() {
+    return records.targets().stream()
+        .filter(it -> disks.onStoreDisk(it.address()))
+        .map(it ->
+            new Problem(
+                "the backup in %s is on the same disk as the store, and would be lost with it"
+                    .formatted(Text.printable(it.address())),
+                "add a target on another disk or an S3 server with 'millrace backup init'",
+                true));
+  }
+
+  public List<Problem> problems() {
+    return records
+        .restored()
+        .map(it -> List.of(ofPause(it)))
+        .orElseGet(() -> Stream.concat(ofTargets().values().stream(), ofSharedDisks()).toList());
+  }
+
+  public Map<String, String> addTo(Map<String, String> others) {
+    Map<String, String> alerts = new TreeMap<>(others);
+    ofTargets()
+        .forEach((target, problem) ->
+            alerts.put("backup/" + URLEncoder.encode(target, UTF_8), problem.what()));
+    return alerts;
+  }
+
+  private static Problem ofPause(BackupRecords.Restored restored) {
+    return restored.nextVolume().isPresent()
+        ? new Problem(
+            "some files in this restored cluster haven't been copied from the backup yet, and are reported as lost until they are: don't delete them",
+            "join its other machines, then run 'millrace backup fill'",
+            false)
+        : new Problem(
+            "this store was restored from a backup and is paused: expiry, automatic jobs and alerts are on hold",
+            "check your files, review 'millrace backup status' and 'millrace backup resume --dry-run', then run 'millrace backup resume'",
+            true);
+  }
+
+  private Map<String, Problem> ofTargets() {
+    Optional<Duration> period = records.period();
+    List<BackupRecords.StoredTarget> targets = records.targets();
+    Map<String, Problem> problems = new TreeMap<>();
+    if (targets.isEmpty() && period.isPresent()) {
+      problems.put(
+          "none",
+          new Problem(
+              "backups are scheduled, but there is no target",
+              "run 'millrace backup init TARGET'",
+              false));
+    }
+    for (BackupRecords.StoredTarget target : targets) {
+      Duration age = since(target.lastGoodMillis().orElse(target.addedMillis()));
+      if (target.failure().isPresent()
+          || age.compareTo(period.map(it -> it.multipliedBy(2)).orElse(OLD_AFTER)) > 0) {
+        String name = Text.printable(target.address());
+        String what =
+            target.lastGoodMillis().isEmpty()
+                ? "there is no good backup in " + name
+                : "the last good backup in " + name + " is " + words(age) + " old";
+        problems.put(
+            target.address(),
+            new Problem(
+                what + target.failure().map(why -> " (" + why + ")").orElse(""),
+                "fix the cause, and run 'millrace backup run'",
+                period.isEmpty()));
+      }
+      List<StoredDisk> all = disks.of(target.address());
+      for (StoredDisk disk : all) {
+        ofDisk(disk, all.size() > 1, period.isPresent())
+            .ifPresent(problem -> problems.put(target.address() + " " + disk.name(), problem));
+      }
+    }
+    return problems;
+  }
+
+  /// Returns a disk's most serious problem. Only data loss makes the store unhealthy: whole
+  /// snapshots are missing, or the newest one is damaged.
+  private Optional<Problem> ofDisk(StoredDisk disk, boolean several, boolean scheduled) {
+    String name = (several ? "disk '" + disk.name() + "' of " : "") + Text.printable(disk.target());
+    String plugIn = several ? "plug it in, and " : "";
+    SnapshotIds snapshots = disk.snapshots();
+    if (!snapshots.missing().isEmpty()) {
+      return Optional.of(
+          new Problem(
+              "%s lacks %s of the snapshots that this store wrote"
+                  .formatted(name, snapshots.missing().size()),
+              plugIn + "run 'millrace backup verify' for repair instructions",
+              false));
+    }
+    Duration away = since(disk.lastGoodMillis().orElse(disk.addedMillis()));
+    if (several && away.compareTo(OLD_AFTER) > 0) {
+      return reminder(
+          name + " has had no good backup for " + words(away),
+          plugIn
+              + "run 'millrace backup run'. If you no longer use it, remove it with 'millrace backup rm TARGET --disk NAME'");
+    }
+    if (!snapshots.damaged().isEmpty()) {
+      boolean newest =
+          snapshots
+                  .damaged()
+                  .getLast()
+                  .compareTo(snapshots.expected().isEmpty() ? "" : snapshots.expected().getLast())
+              >= 0;
+      return Optional.of(
+          new Problem(
+              "%s has lost, or can't read, parts of %s of its snapshots"
+                  .formatted(name, snapshots.damaged().size()),
+              plugIn
+                  + (newest
+                      ? "run 'millrace backup run', which copies what the store still has"
+                      : "run 'millrace backup verify' to list the affected files"),
+              !newest));
+    }
+    if (disk.earlierKey()) {
+      return reminder(
+          "the old recovery key can still decrypt " + name, plugIn + "run 'millrace backup run'");
+    }
+    Duration unread = since(disk.readBack().doneMillis().orElse(disk.addedMillis()));
+    return scheduled && unread.compareTo(ReadBack.ROUND.multipliedBy(2)) > 0
+        ? reminder(
+            "the data in " + name + " hasn't been fully verified for " + words(unread),
+            plugIn + "run 'millrace backup verify'")
+        : Optional.empty();
+  }
+
+  private static Optional<Problem> reminder(String what, String remedy) {
+    return Optional.of(new Problem(what, remedy, true));
+  }
+
+  private Duration since(long millis) {
+    return Duration.ofMillis(Math.abs(clock.currentMillis() - millis));
+  }
+
+  private static String words(Duration age) {
+    return age.toDays() > 1
+        ? age.toDays() + " days"
+        : age.toHours() > 1 ? age.toHours() + " hours" : age.toMinutes() + " min";
+  }
+}

@@ -1,0 +1,262 @@
+package dev.millrace.monitoring.backup;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.operation.BackupOperations.BackupInterval;
+import dev.millrace.client.operation.BackupOperations.BackupSchedule;
+import dev.millrace.client.operation.BackupOperations.BackupTask;
+import dev.millrace.client.operation.BackupOperations.SealedTarget;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.GarbageHold;
+import dev.millrace.net.StorePause;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.Suspensions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/// The catalog records for backups: targets, the schedule, tasks and the state after a restore.
+/// Thread-safe.
+public final class BackupRecords {
+
+  /// A backup target, keyed by its address.
+  ///
+  /// @param owner the owner that the target's marker must name; empty in a restored store until it
+  ///   takes over the target
+  /// @param attemptMillis when the last backup to this target started
+  /// @param cleanMillis the target holds no data that was deleted before this time
+  /// @param errorInfo the code and details of `failure`, from feature format 13 on
+  public record StoredTarget(
+      SealedTarget sealed,
+      String owner,
+      long addedMillis,
+      long attemptMillis,
+      Optional<Long> lastGoodMillis,
+      Optional<String> failure,
+      long cleanMillis,
+      Optional<ErrorInfo> errorInfo) {
+
+    private static final String BY_READER = "found while reading: ";
+    private static final String READER_REASON = "found-while-reading";
+
+    /// Creates a target that has no [ErrorInfo].
+    public StoredTarget(
+        SealedTarget sealed,
+        String owner,
+        long addedMillis,
+        long attemptMillis,
+        Optional<Long> lastGoodMillis,
+        Optional<String> failure,
+        long cleanMillis) {
+      this(
+          sealed,
+          owner,
+          addedMillis,
+          attemptMillis,
+          lastGoodMillis,
+          failure,
+          cleanMillis,
+          Optional.empty());
+    }
+
+    public String address() {
+      return sealed.target();
+    }
+
+    public StoredTarget attempted(long millis) {
+      return new StoredTarget(
+          sealed, owner, addedMillis, millis, lastGoodMillis, failure, cleanMillis, errorInfo);
+    }
+
+    public StoredTarget succeeded(long snapshotMillis) {
+      return new StoredTarget(
+          sealed,
+          owner,
+          addedMillis,
+          attemptMillis,
+          Optional.of(snapshotMillis),
+          Optional.empty(),
+          cleanMillis);
+    }
+
+    public StoredTarget failed(ErrorMessage why) {
+      return withFailure(Optional.of(why));
+    }
+
+    /// Records damage that was found while reading the target, unless a failure is already
+    /// recorded.
+    public StoredTarget damaged(String why) {
+      return failure.isPresent()
+          ? this
+          : failed(
+              ErrorMessage.of(ErrorCode.CORRUPT_DATA, BY_READER + why)
+                  .with(ErrorInfo.REASON, READER_REASON));
+    }
+
+    /// Returns whether the failure was recorded by [#damaged]. Earlier releases indicated this only
+    /// in the text.
+    public boolean failedInReader() {
+      return errorInfo
+          .map(info -> info.reason().equals(READER_REASON))
+          .orElseGet(() -> failure.filter(why -> why.startsWith(BY_READER)).isPresent());
+    }
+
+    /// Returns this target in a form that the active feature format can store.
+    public StoredTarget storableIn(Records records) {
+      return withFailure(failure.map(text -> records.storable(new ErrorMessage(text, errorInfo))));
+    }
+
+    public StoredTarget withFailure(Optional<ErrorMessage> why) {
+      return new StoredTarget(
+          sealed,
+          owner,
+          addedMillis,
+          attemptMillis,
+          lastGoodMillis,
+          why.map(ErrorMessage::text),
+          cleanMillis,
+          why.flatMap(ErrorMessage::info));
+    }
+
+    public StoredTarget disowned() {
+      return new StoredTarget(
+          sealed,
+          "",
+          addedMillis,
+          attemptMillis,
+          lastGoodMillis,
+          Optional.of(
+              "it belongs to the original store: take it over with 'millrace backup init' and --recovery-key-stdin, or remove it with 'millrace backup rm'"),
+          cleanMillis);
+    }
+
+    StoredTarget withDisks(Optional<Long> goodMillis, long allCleanMillis) {
+      return new StoredTarget(
+          sealed,
+          owner,
+          addedMillis,
+          attemptMillis,
+          goodMillis,
+          failure,
+          allCleanMillis,
+          errorInfo);
+    }
+
+    public StoredTarget with(SealedTarget next) {
+      return new StoredTarget(
+          next, owner, addedMillis, attemptMillis, lastGoodMillis, failure, cleanMillis, errorInfo);
+    }
+  }
+
+  /// The backup task that is currently running. The master that runs it rewrites the record every
+  /// second.
+  ///
+  /// @param attempt changes when the task is taken over
+  public record RunningTask(BackupTask task, String node, String attempt) {}
+
+  /// The record of [GarbageHold].
+  public record Hold(String task) {}
+
+  /// The record of [StorePause], which describes the backup that this store was restored from.
+  ///
+  /// @param nextVolume the first volume that still has to be filled from the backup; empty when all
+  ///   are filled
+  /// @param unreadVolume the volume that the last attempt couldn't read completely
+  public record Restored(
+      SealedTarget source,
+      String snapshot,
+      long snapshotMillis,
+      Optional<Long> nextVolume,
+      long lastVolume,
+      Optional<Long> unreadVolume) {}
+
+  /// The key used by kinds that have only one record.
+  public static final String ONLY = "store";
+
+  /// A target receives all data, so restoring an earlier catalog must not bring back a target that
+  /// was removed.
+  public static final Kind<StoredTarget> TARGETS =
+      new Kind<>("backup-target", StoredTarget.class, Kind.Access.ACCOUNTS);
+
+  public static final Kind<BackupSchedule> SCHEDULE =
+      new Kind<>("backup-schedule", BackupSchedule.class, Kind.Access.ACCOUNTS);
+
+  /// This record authorises a master to write to a target, so a restore never brings back either
+  /// the record or its garbage hold.
+  public static final Kind<RunningTask> RUNNING =
+      new Kind<>("backup-task", RunningTask.class, Kind.Access.GRANTS);
+
+  public static final Kind<Hold> HOLD =
+      new Kind<>(GarbageHold.KIND, Hold.class, Kind.Access.GRANTS);
+  public static final Kind<BackupTask> ENDED =
+      new Kind<>("backup-ended", BackupTask.class, Kind.Access.NONE);
+  public static final Kind<Restored> RESTORED =
+      new Kind<>(StorePause.KIND, Restored.class, Kind.Access.NONE);
+
+  private final Records records;
+
+  public BackupRecords(Catalog catalog) {
+    this.records = new Records(catalog);
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(
+        TARGETS, SCHEDULE, RUNNING, HOLD, ENDED, RESTORED, DiskRecords.KIND, Suspensions.KIND);
+  }
+
+  public List<StoredTarget> targets() {
+    return records.all(TARGETS, "").stream().map(Row::value).toList();
+  }
+
+  /// Returns the target with this address, or fails with `NO_SUCH_RECORD`.
+  public StoredTarget target(String address) {
+    return targets().stream()
+        .filter(it -> it.address().equals(address))
+        .findAny()
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.NO_SUCH_RECORD,
+                "backup target %s: this store does not use it: add it with 'millrace backup init', or read it with --recovery-key-stdin"
+                    .formatted(Text.printable(address))));
+  }
+
+  /// Changes a target, unless it was removed.
+  public void update(String address, UnaryOperator<StoredTarget> change) {
+    Records.retry(() ->
+        records
+            .get(TARGETS, address)
+            .ifPresent(row ->
+                records.change(
+                    TARGETS.replace(row, change.apply(row.value()).storableIn(records)))));
+  }
+
+  public BackupSchedule schedule() {
+    return records
+        .get(SCHEDULE, ONLY)
+        .map(Row::value)
+        .orElse(new BackupSchedule(BackupInterval.OFF, Optional.of(SnapshotRetention.DEFAULT)));
+  }
+
+  /// The time between two scheduled backups; absent without a schedule.
+  public Optional<Duration> period() {
+    return switch (schedule().interval()) {
+      case OFF -> Optional.empty();
+      case HOURLY -> Optional.of(Duration.ofHours(1));
+      case DAILY -> Optional.of(Duration.ofDays(1));
+    };
+  }
+
+  public SnapshotRetention retention() {
+    return SnapshotRetention.parse(schedule().keep().orElseThrow());
+  }
+
+  public Optional<Restored> restored() {
+    return records.get(RESTORED, StorePause.KEY).map(Row::value);
+  }
+}

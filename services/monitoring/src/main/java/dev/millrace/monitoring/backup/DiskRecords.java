@@ -1,0 +1,144 @@
+package dev.millrace.monitoring.backup;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.content.erased.ErasedList;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/// The catalog records for the disks of backup targets. A target's record summarises its disks'
+/// records, and is updated together with them. Thread-safe.
+public final class DiskRecords {
+
+  /// The key is the name of the disk, a space, and the address of the target.
+  public static final Kind<StoredDisk> KIND =
+      new Kind<>("backup-disk", StoredDisk.class, Kind.Access.ACCOUNTS);
+
+  private final Records records;
+  private final BackupRecords targets;
+  private final Clock clock;
+
+  public DiskRecords(Catalog catalog, Clock clock) {
+    this.records = new Records(catalog);
+    this.targets = new BackupRecords(catalog);
+    this.clock = clock;
+  }
+
+  public static RecordChange put(StoredDisk disk) {
+    return KIND.put(key(disk), disk);
+  }
+
+  public static RecordChange delete(StoredDisk disk) {
+    return KIND.delete(key(disk));
+  }
+
+  private static String key(StoredDisk disk) {
+    return disk.name() + " " + disk.target();
+  }
+
+  /// Returns a target's disks, ordered by name. The list is empty if no task has accessed the
+  /// target since 0.3.0.
+  public List<StoredDisk> of(String address) {
+    return records.all(KIND, "").stream()
+        .map(Row::value)
+        .filter(it -> it.target().equals(address))
+        .toList();
+  }
+
+  /// Returns the names of a target's disks to which some erasure hasn't been applied yet.
+  public List<String> unerased(String address) {
+    ErasedList erased = ErasedList.read(records.versions().catalog());
+    return of(address).stream().filter(disk -> disk.lacks(erased)).map(StoredDisk::name).toList();
+  }
+
+  /// Whether a target is known to share a disk with the store.
+  public boolean onStoreDisk(String address) {
+    return of(address).stream().anyMatch(disk -> disk.onStoreDisk().orElse(false));
+  }
+
+  /// Returns a disk's record, or its initial record if it has none yet. Fails with `NO_SUCH_RECORD`
+  /// if the target doesn't exist.
+  public StoredDisk get(String address, String name) {
+    return among(of(address), targets.target(address), name);
+  }
+
+  private StoredDisk among(List<StoredDisk> disks, BackupRecords.StoredTarget target, String name) {
+    return disks.stream()
+        .filter(it -> it.name().equals(name))
+        .findAny()
+        .orElseGet(() ->
+            StoredDisk.added(
+                    target.address(),
+                    name,
+                    clock.currentMillis(),
+                    disks.isEmpty() ? target.cleanMillis() : 0)
+                .with(
+                    SnapshotIds.NONE,
+                    disks.isEmpty() ? target.lastGoodMillis() : Optional.empty()));
+  }
+
+  /// Changes a disk, unless its target was removed.
+  public void update(String address, String name, UnaryOperator<StoredDisk> change) {
+    replace(address, name, disk -> Optional.of(change.apply(disk)));
+  }
+
+  /// Removes the record of one disk from a target that has several.
+  public void remove(String address, String name, RecordChange... also) {
+    List<String> names =
+        of(targets.target(address).address()).stream().map(StoredDisk::name).toList();
+    if (!names.contains(name) || names.size() == 1) {
+      throw new MillraceException(
+          ErrorCode.NO_SUCH_RECORD,
+          "backup target %s: '%s' is not one of several disks: see 'millrace backup status'"
+              .formatted(Text.printable(address), Text.printable(name)));
+    }
+    replace(address, name, _ -> Optional.empty(), also);
+  }
+
+  /// Changes or deletes a disk's record. Every change also writes the target's record, so that
+  /// record's revision guards all its disks against concurrent changes.
+  private void replace(
+      String address,
+      String name,
+      Function<StoredDisk, Optional<StoredDisk>> change,
+      RecordChange... also) {
+    Records.retry(() -> {
+      records
+          .get(BackupRecords.TARGETS, address)
+          .ifPresent(row -> {
+            List<StoredDisk> disks = new ArrayList<>(of(address));
+            StoredDisk before = among(disks, row.value(), name);
+            Optional<StoredDisk> after = change.apply(before);
+            disks.remove(before);
+            after.ifPresent(disks::add);
+            List<RecordChange> changes = new ArrayList<>(List.of(also));
+            changes.add(after.map(DiskRecords::put).orElseGet(() -> delete(before)));
+            changes.add(BackupRecords.TARGETS.replace(row, sum(row.value(), disks)));
+            records.change(changes);
+          });
+    });
+  }
+
+  /// Summarises the disks in the target's record. It uses the backup time closest to now instead of
+  /// the latest, so that a clock that was once ahead has no lasting effect.
+  private BackupRecords.StoredTarget sum(
+      BackupRecords.StoredTarget target, List<StoredDisk> disks) {
+    long now = clock.currentMillis();
+    return target.withDisks(
+        disks.stream()
+            .flatMap(it -> it.lastGoodMillis().stream())
+            .min(Comparator.comparingLong(millis -> Math.abs(now - millis))),
+        disks.stream().mapToLong(StoredDisk::cleanMillis).min().orElse(0));
+  }
+}

@@ -1,0 +1,106 @@
+package dev.millrace.monitoring.backup;
+
+import dev.millrace.content.erased.ErasedList;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// The store's record of one disk of a backup target. An S3 bucket counts as one disk. A target has
+/// several disks if they are mounted at its path in rotation.
+///
+/// @param lastGoodMillis the time of the newest complete snapshot
+/// @param cleanMillis the disk holds no data that was deleted before this time
+/// @param earlierKey whether a replaced recovery key may still decrypt the disk
+/// @param erasures the [ErasedList#fingerprint] of the erasures applied to the disk; empty before
+///   format 11
+/// @param onStoreDisk whether the backup shared a disk with the store when it was last written;
+///   empty if unknown, and before format 12
+public record StoredDisk(
+    String target,
+    String name,
+    long addedMillis,
+    Optional<Long> lastGoodMillis,
+    long cleanMillis,
+    SnapshotIds snapshots,
+    ReadBack readBack,
+    boolean earlierKey,
+    Optional<Long> erasures,
+    Optional<Boolean> onStoreDisk) {
+
+  /// Creates the record of a disk that has no known snapshots.
+  public static StoredDisk added(String target, String name, long nowMillis, long cleanMillis) {
+    return new StoredDisk(
+        target,
+        name,
+        nowMillis,
+        Optional.empty(),
+        cleanMillis,
+        SnapshotIds.NONE,
+        new ReadBack(nowMillis, 0, Optional.empty()),
+        false,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  public StoredDisk with(SnapshotIds ids, Optional<Long> goodMillis) {
+    return edit(it -> {
+      it.lastGoodMillis = goodMillis;
+      it.snapshots = ids;
+    });
+  }
+
+  public StoredDisk with(ReadBack next) {
+    return edit(it -> it.readBack = next);
+  }
+
+  public StoredDisk cleaned(long millis) {
+    return edit(it -> it.cleanMillis = millis);
+  }
+
+  public StoredDisk withEarlierKey(boolean has) {
+    return edit(it -> it.earlierKey = has);
+  }
+
+  public StoredDisk withErasures(long fingerprint) {
+    return edit(it -> it.erasures = Optional.of(fingerprint));
+  }
+
+  public StoredDisk withOnStoreDisk(Optional<Boolean> shared) {
+    return edit(it -> it.onStoreDisk = shared);
+  }
+
+  /// Returns whether files that the store has erased may still be restorable from this disk's
+  /// snapshots.
+  public boolean lacks(ErasedList erased) {
+    return !erased.isEmpty()
+        && (lastGoodMillis.isPresent() || !snapshots.expected().isEmpty())
+        && erasures
+            .map(known -> known != erased.fingerprint())
+            .orElseGet(() -> !erased.notBefore(lastGoodMillis.orElse(0L)).isEmpty());
+  }
+
+  private StoredDisk edit(Consumer<Builder> change) {
+    var it = new Builder();
+    change.accept(it);
+    return new StoredDisk(
+        target,
+        name,
+        addedMillis,
+        it.lastGoodMillis,
+        it.cleanMillis,
+        it.snapshots,
+        it.readBack,
+        it.earlierKey,
+        it.erasures,
+        it.onStoreDisk);
+  }
+
+  private final class Builder {
+    Optional<Long> lastGoodMillis = lastGoodMillis();
+    long cleanMillis = cleanMillis();
+    SnapshotIds snapshots = snapshots();
+    ReadBack readBack = readBack();
+    boolean earlierKey = earlierKey();
+    Optional<Long> erasures = erasures();
+    Optional<Boolean> onStoreDisk = onStoreDisk();
+  }
+}

@@ -1,0 +1,203 @@
+package dev.millrace.monitoring.events;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.client.s3.BucketEvents;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.FeedEntry;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.Registration;
+import dev.millrace.net.duty.Duties;
+import dev.millrace.net.duty.Duty;
+import dev.millrace.net.duty.DutyRun;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.Versions;
+import dev.millrace.records.feed.Feed;
+import dev.millrace.wire.seal.MasterKeys;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Posts each subscription's events to its webhook, one at a time. The cursor is committed after
+/// every event, so a sender that takes over repeats at most the last one. Thread-safe.
+public final class EventSender {
+  private static final Logger LOG = LoggerFactory.getLogger(EventSender.class);
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(4);
+  private static final int PAGE_ENTRIES = 100;
+
+  private enum Outcome {
+    ADVANCED,
+    IDLE,
+    FAILED
+  }
+
+  private final Catalog catalog;
+  private final Records records;
+  private final MasterKeys keys;
+
+  private final Duties duties;
+
+  public EventSender(Catalog catalog, MasterKeys keys, Duties duties) {
+    this.duties = duties.over(catalog);
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+    this.keys = keys;
+  }
+
+  /// Sends events until the returned registration is closed. Each subscription has its own thread,
+  /// so none can delay another.
+  public Registration start() {
+    return Registration.of(
+        duties.start(Duty.FEEDS, () -> Feed.expire(catalog, duties.clock().earliestMillis())),
+        duties.startEach(Duty.EVENTS, this::steps));
+  }
+
+  private Map<String, Runnable> steps() {
+    Map<String, Runnable> steps =
+        subscriptions().collect(Collectors.toMap(key -> key, key -> () -> work(key)));
+    if (steps.isEmpty()) {
+      DutyRun.idleUntilCatalogChanges();
+    }
+    return steps;
+  }
+
+  /// Sends the pending events on the calling thread. Each subscription stops at its first failure.
+  public void step() {
+    subscriptions().forEach(key -> duties.runOnce(Duty.EVENTS, key, () -> drain(key)));
+  }
+
+  private Stream<String> subscriptions() {
+    return records.stream(Subscription.KIND, "").map(Row::key);
+  }
+
+  private void work(String key) {
+    if (drain(key) == Outcome.FAILED) {
+      Waits.pause("events", RETRY_PAUSE);
+    }
+  }
+
+  private Outcome drain(String key) {
+    Outcome outcome = Outcome.ADVANCED;
+    while (outcome == Outcome.ADVANCED) {
+      outcome = records.get(Subscription.KIND, key).map(this::sendPage).orElse(Outcome.IDLE);
+    }
+    return outcome;
+  }
+
+  private Outcome sendPage(Row<Subscription> row) {
+    Subscription subscription = row.value();
+    var feed = new Feed(catalog, subscription.bucket());
+    // Check this before reading the feed, so that the batch includes a deleted bucket's last
+    // events.
+    boolean deleted = isDeleted(subscription);
+    Row<Long> cursor = cursor(feed, subscription);
+    Feed.Batch batch = feed.read(cursor.value(), PAGE_ENTRIES);
+    if (feed.overflowed(cursor.value(), batch)) {
+      records.change(
+          Subscription.KIND.replace(
+              row, subscription.with(subscription.lost() + batch.missed(), subscription.failure())),
+          Feed.advance(cursor, cursor.value() + batch.missed()));
+      LOG.error(
+          "event=events-lost bucket={} target={} changes={}",
+          subscription.bucket(),
+          subscription.target(),
+          batch.missed());
+    }
+    if (batch.end() > cursor.value()) {
+      return send(subscription, feed, batch);
+    }
+    if (deleted && subscription.lost() == 0) {
+      subscription.remove(catalog);
+    }
+    return Outcome.IDLE;
+  }
+
+  private Outcome send(Subscription subscription, Feed feed, Feed.Batch batch) {
+    Row<Long> cursor = cursor(feed, subscription);
+    for (FeedEntry entry : batch.entries()) {
+      Optional<BucketEvents.Notification> notification = subscription.selecting(entry);
+      if (notification.isPresent() && entry.position() > cursor.value()) {
+        Optional<String> failure = post(subscription, entry, notification.get());
+        if (failure.isPresent()) {
+          note(subscription, failure);
+          return Outcome.FAILED;
+        }
+        records.change(Feed.advance(cursor, entry.position()));
+        cursor = cursor(feed, subscription);
+      }
+    }
+    note(subscription, Optional.empty());
+    if (cursor.value() < batch.end()) {
+      records.change(Feed.advance(cursor, batch.end()));
+    }
+    feed.trim();
+    return Outcome.ADVANCED;
+  }
+
+  /// Posts one event, and returns the error if it fails. The target is reread for each event, so
+  /// that a replaced address receives no more events.
+  private Optional<String> post(
+      Subscription subscription, FeedEntry entry, BucketEvents.Notification notification) {
+    BucketName bucket = subscription.bucket();
+    return records
+        .get(StoredTarget.KIND, subscription.target())
+        .map(Row::value)
+        .map(target ->
+            target.post(
+                target.hasMinioForm(notification.arn())
+                    ? EventJson.asAtMinio(bucket, entry, notification.id(), stored(bucket, entry))
+                    : EventJson.forWebhook(bucket, entry, notification.id()),
+                keys))
+        .orElse(Optional.of(EventHealth.NO_TARGET));
+  }
+
+  /// Returns the version that an event created, if it still exists.
+  private Optional<Stored> stored(BucketName bucket, FeedEntry entry) {
+    if (entry.type().deletes()) {
+      return Optional.empty();
+    }
+    var ref = new ObjectRef(bucket, entry.key(), Optional.of(entry.version()));
+    return Failures.emptyOn(
+            Failures.USER_ERRORS, () -> catalog.query(new CatalogQuery.GetVersion(ref)))
+        .filter(StoredVersion.class::isInstance)
+        .map(version -> ((StoredVersion) version).stored());
+  }
+
+  private void note(Subscription subscription, Optional<String> failure) {
+    if (!failure.equals(subscription.failure())) {
+      Row<Subscription> row =
+          records.get(Subscription.KIND, subscription.key()).orElseThrow(EventSender::removed);
+      records.change(Subscription.KIND.replace(row, row.value().with(row.value().lost(), failure)));
+      LOG.info(
+          "event=event-delivery-changed bucket={} target={} failure=\"{}\"",
+          subscription.bucket(),
+          subscription.target(),
+          failure.orElse(""));
+    }
+  }
+
+  private boolean isDeleted(Subscription subscription) {
+    return !new Versions(catalog).hasBucket(subscription.bucket(), subscription.bucketId());
+  }
+
+  private static Row<Long> cursor(Feed feed, Subscription subscription) {
+    return feed.cursor(subscription.subscriber()).orElseThrow(EventSender::removed);
+  }
+
+  private static MillraceException removed() {
+    return new MillraceException(
+        ErrorCode.PRECONDITION_FAILED,
+        "notification: it was removed in the meantime: nothing is left to do");
+  }
+}

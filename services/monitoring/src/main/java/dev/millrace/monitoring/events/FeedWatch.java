@@ -1,0 +1,94 @@
+package dev.millrace.monitoring.events;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.client.s3.BucketEvents;
+import dev.millrace.client.s3.EventFilter;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.Missing;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.feed.Feed;
+import java.time.Duration;
+import java.util.List;
+
+/// Follows a bucket's change feed for one connection. Its cursor has an expiry time, in case the
+/// gateway is killed. Not thread-safe.
+final class FeedWatch implements BucketEvents.Watch {
+  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Duration RENEWAL = Duration.ofMinutes(1);
+  private static final Duration LIFETIME = Duration.ofMinutes(30);
+
+  private final Feed feed;
+  private final Bucket bucket;
+  private final EventFilter filter;
+  private final String subscriber;
+  private final Clock clock;
+  private final Runnable closed;
+  private long position;
+  private long renewedNanos;
+
+  FeedWatch(
+      Catalog catalog,
+      Bucket bucket,
+      EventFilter filter,
+      String subscriber,
+      Clock clock,
+      Runnable closed) {
+    this.feed = new Feed(catalog, bucket.name());
+    this.bucket = bucket;
+    this.filter = filter;
+    this.subscriber = subscriber;
+    this.clock = clock;
+    this.closed = closed;
+    this.position = feed.head();
+    renew();
+  }
+
+  @Override
+  public List<BucketEvents.Message> poll() {
+    Feed.Batch batch = read();
+    if (batch.entries().stream().anyMatch(entry -> entry.bucketId() != bucket.id())) {
+      throw Missing.bucket(bucket.name(), "it was deleted and made again, so watch the new one");
+    }
+    if (batch.end() == position) {
+      Waits.pause("watch", PAUSE);
+    }
+    position = batch.end();
+    return batch.entries().stream()
+        .filter(filter::selects)
+        .map(entry ->
+            new BucketEvents.Message(entry.key().value(), EventJson.forWatch(bucket.name(), entry)))
+        .toList();
+  }
+
+  private Feed.Batch read() {
+    if (clock.nanoTime() - renewedNanos > RENEWAL.toNanos()) {
+      renew();
+    }
+    Feed.Batch batch = feed.read(position, Limits.PAGE_ENTRIES);
+    if (feed.overflowed(position, batch)) {
+      throw new MillraceException(
+          ErrorCode.LIMIT_HIT,
+          "watch: it was too slow and has missed events: list the bucket, and watch again");
+    }
+    return batch;
+  }
+
+  private void renew() {
+    feed.subscribeUntil(subscriber, position, clock.currentMillis() + LIFETIME.toMillis());
+    renewedNanos = clock.nanoTime();
+  }
+
+  @Override
+  public void close() {
+    closed.run();
+    try {
+      feed.unsubscribe(subscriber);
+    } catch (MillraceException _) {
+      // The cursor will expire by itself.
+    }
+  }
+}

@@ -1,0 +1,154 @@
+package dev.millrace.monitoring.events;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.s3.BucketEvents;
+import dev.millrace.client.s3.EventFilter;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.Updates;
+import dev.millrace.records.audit.Audit;
+import dev.millrace.records.feed.Feed;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// Stores the notification settings of buckets as [Subscription]s, and opens watches. Thread-safe.
+public final class StoredBucketEvents implements BucketEvents {
+  /// Each subscription or watch costs about five catalog reads per second.
+  private static final int MAX_SUBSCRIPTIONS = 500;
+
+  private static final int MAX_WATCHES = 128;
+  private static final int MAX_WATCHES_OF_ACCOUNT = 32;
+
+  private final Catalog catalog;
+  private final Records records;
+  private final Audit audit;
+  private final IdSource ids;
+  private final Clock clock;
+  private final Updates updates = new Updates();
+
+  /// The account of each open watch.
+  @GuardedBy("this")
+  private final List<String> watchers = new ArrayList<>();
+
+  public StoredBucketEvents(Catalog catalog, Audit audit, IdSource ids, Clock clock) {
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+    this.audit = audit;
+    this.ids = ids;
+    this.clock = clock;
+  }
+
+  @Override
+  public List<BucketEvents.Notification> notifications(BucketName bucket) {
+    return records.stream(Subscription.KIND, find(bucket).id() + "/")
+        .flatMap(row -> row.value().notifications().stream())
+        .toList();
+  }
+
+  @Override
+  public void configure(
+      Caller caller, BucketName name, List<BucketEvents.Notification> notifications) {
+    var byTarget =
+        notifications.stream().collect(Collectors.groupingBy(it -> requireTarget(it.arn())));
+    Bucket bucket = find(name);
+    var feed = new Feed(catalog, name);
+    long others =
+        records.stream(Subscription.KIND, "")
+            .filter(row -> row.value().bucketId() != bucket.id())
+            .count();
+    if (!byTarget.isEmpty() && others + byTarget.size() > MAX_SUBSCRIPTIONS) {
+      throw MillraceException.invalid(
+          "notifications: the store can have %s pairs of bucket and target: remove some"
+              .formatted(MAX_SUBSCRIPTIONS));
+    }
+    var _ =
+        updates.run(
+            name.value(),
+            () -> {
+              List<RecordChange> changes = new ArrayList<>();
+              for (Row<Subscription> row : records.all(Subscription.KIND, bucket.id() + "/")) {
+                if (!byTarget.containsKey(row.value().target())) {
+                  changes.add(Subscription.KIND.delete(row));
+                  changes.add(feed.cancellation(row.value().subscriber()));
+                }
+              }
+              byTarget.forEach((target, own) -> {
+                var next = new Subscription(name, bucket.id(), target, own, 0, Optional.empty());
+                changes.add(store(next));
+                changes.addAll(feed.subscription(next.subscriber()));
+              });
+              changes.add(
+                  audit.entry(caller, "set-bucket-notifications", name + " " + byTarget.keySet()));
+              records.change(changes);
+              return changes;
+            });
+    feed.stopIfUnused();
+  }
+
+  private RecordChange store(Subscription next) {
+    return records
+        .get(Subscription.KIND, next.key())
+        .map(row ->
+            Subscription.KIND.replace(row, next.with(row.value().lost(), row.value().failure())))
+        .orElseGet(() -> Subscription.KIND.create(next.key(), next));
+  }
+
+  private String requireTarget(String arn) {
+    return records
+        .get(StoredTarget.KIND, StoredTarget.nameIn(arn))
+        .map(Row::key)
+        .orElseThrow(() ->
+            MillraceException.invalid(
+                "ARN '%s': no such target: an administrator can add %s with 'millrace events add NAME URL'"
+                    .formatted(Text.printable(arn), StoredTarget.arn("NAME"))));
+  }
+
+  @Override
+  public BucketEvents.Watch watch(Caller caller, BucketName bucket, EventFilter filter) {
+    admit(caller);
+    try {
+      audit.record(caller, "watch", bucket + "/" + filter.prefix());
+      return new FeedWatch(
+          catalog,
+          find(bucket),
+          filter,
+          "watch-" + ids.timeOrdered(),
+          clock,
+          () -> release(caller));
+    } catch (RuntimeException e) {
+      release(caller);
+      throw e;
+    }
+  }
+
+  private synchronized void admit(Caller caller) {
+    if (watchers.size() >= MAX_WATCHES
+        || Collections.frequency(watchers, caller.id()) >= MAX_WATCHES_OF_ACCOUNT) {
+      throw new MillraceException(
+          ErrorCode.BUSY, "watch: too many are open at this gateway: close one");
+    }
+    watchers.add(caller.id());
+  }
+
+  private synchronized void release(Caller caller) {
+    watchers.remove(caller.id());
+  }
+
+  private Bucket find(BucketName name) {
+    return catalog.query(new CatalogQuery.GetBucket(name));
+  }
+}

@@ -1,0 +1,70 @@
+package dev.millrace.monitoring.events;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.http.client.WebhookClient;
+import dev.millrace.records.Kind;
+import dev.millrace.records.SealedSecret;
+import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.seal.MasterKeys;
+import java.io.IOException;
+import java.net.URI;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// A webhook that an administrator has registered, keyed by its name. It receives file names, so a
+/// restore must not bring back a target that was removed.
+///
+/// @param server the part of the URL that isn't secret
+/// @param formByArn whether a MinIO ARN selects MinIO's event format. Empty for targets from
+///   release 0.3, whose receivers always get the AWS format
+record StoredTarget(
+    String server,
+    SealedSecret url,
+    Optional<SealedSecret> authorization,
+    Optional<Boolean> formByArn) {
+  static final Kind<StoredTarget> KIND =
+      new Kind<>("event-target", StoredTarget.class, Kind.Access.GRANTS)
+          .since(FeatureFormat.INDEXES);
+  static final String NAME = "\\w[\\w.-]{0,63}";
+
+  private static final Pattern ARN =
+      Pattern.compile("arn:\\w{1,16}:(?:sqs|sns|lambda):[\\w-]{0,32}:(" + NAME + "):webhook");
+
+  static String arn(String name) {
+    return "arn:minio:sqs::" + name + ":webhook";
+  }
+
+  /// Returns the target name in an ARN, or an empty string if the ARN can't refer to a target.
+  static String nameIn(String arn) {
+    Matcher parts = ARN.matcher(arn);
+    return parts.matches() ? parts.group(1) : "";
+  }
+
+  boolean hasMinioForm(String arn) {
+    return formByArn.orElse(false) && arn.startsWith("arn:minio:");
+  }
+
+  /// Posts a JSON body to the webhook. Returns an error message if it may not have arrived.
+  Optional<String> post(Bytes json, MasterKeys keys) {
+    try {
+      Map<String, String> headers = new HashMap<>(Map.of("Content-Type", "application/json"));
+      authorization.ifPresent(
+          secret -> headers.put("Authorization", new String(secret.open(keys), UTF_8)));
+      WebhookClient.post(
+          URI.create(new String(url.open(keys), UTF_8)),
+          headers,
+          json,
+          name -> Optional.ofNullable(System.getenv(name)));
+      return Optional.empty();
+    } catch (IOException | MillraceException e) {
+      return Optional.of(Text.printable(String.valueOf(e.getMessage())));
+    }
+  }
+}

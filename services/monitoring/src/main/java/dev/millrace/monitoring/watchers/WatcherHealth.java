@@ -1,0 +1,221 @@
+package dev.millrace.monitoring.watchers;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.WatcherOperations.Watcher;
+import dev.millrace.client.operation.WatcherOperations.WatcherState;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.monitoring.watchers.StoredWatcher.Source;
+import dev.millrace.net.duty.DutyRun;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.rights.accounts.CredentialStatus;
+import dev.millrace.rights.accounts.CredentialStatus.Lifetime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// Works out which watchers need attention, for lists, `health` and alerts. Thread-safe.
+public record WatcherHealth(Records records, Clock clock) {
+  private static final Duration EXPIRY_WARNING = Duration.ofDays(7);
+
+  /// A short-lived token gets its warning only in the last quarter of its life.
+  private static final int LIFETIME_PER_WARNING = 4;
+
+  /// A network outage can silence every watcher at once. Further alerts are combined into one.
+  private static final int MAX_ALERTS = 20;
+
+  private static final String ALERT_PREFIX = "watcher/";
+
+  /// @param what completes a sentence that begins with the watcher's name. It names no file
+  private record Finding(WatcherState state, String what, String remedy) {}
+
+  /// @param findings the most serious first
+  private record Assessment(StoredWatcher watcher, List<Finding> findings) {}
+
+  /// Lists the watchers whose keys have this prefix. Those that need attention come first.
+  List<Watcher> list(String keyPrefix) {
+    return assess(keyPrefix).stream()
+        .map(this::describe)
+        .sorted(
+            Comparator.comparing((Watcher it) -> !it.state().needsAttention())
+                .thenComparing(Watcher::host)
+                .thenComparing(Watcher::folder))
+        .toList();
+  }
+
+  public List<Problem> problems() {
+    List<Problem> problems = new ArrayList<>();
+    for (Assessment assessment : assess("")) {
+      StoredWatcher watcher = assessment.watcher();
+      for (Finding finding : assessment.findings()) {
+        String detail =
+            finding.state() == WatcherState.STUCK ? ": " + watcher.problems().getFirst() : "";
+        problems.add(
+            new Problem(
+                name(watcher) + " " + finding.what() + detail,
+                "%s; if the watcher is retired, run 'millrace watchers rm %s'"
+                    .formatted(finding.remedy(), watcher.source().id()),
+                false));
+      }
+    }
+    return problems;
+  }
+
+  /// Returns the current alerts by key. They name no file or folder, because they leave the store.
+  ///
+  /// @param told the alerts that have been sent. They take precedence over new ones, so that the
+  ///   limit never makes one look resolved
+  public Map<String, String> alerts(Map<String, String> told) {
+    try {
+      return currentAlerts(told);
+    } catch (MillraceException e) {
+      // The other alerts must still be sent while the catalog doesn't respond.
+      DutyRun.failed(e);
+      Map<String, String> unchanged = new TreeMap<>(told);
+      unchanged.keySet().removeIf(key -> !key.startsWith(ALERT_PREFIX));
+      return unchanged;
+    }
+  }
+
+  private Map<String, String> currentAlerts(Map<String, String> told) {
+    Map<String, String> all = new TreeMap<>();
+    for (Assessment assessment : assess("")) {
+      StoredWatcher watcher = assessment.watcher();
+      for (Finding finding : assessment.findings()) {
+        all.put(key(watcher, finding.state()), name(watcher) + " " + finding.what());
+        // The warning about a token is not resolved by the token's expiry.
+        String warning = key(watcher, WatcherState.TOKEN_EXPIRING);
+        if (finding.state() == WatcherState.TOKEN_EXPIRED && told.containsKey(warning)) {
+          all.put(warning, told.get(warning));
+        }
+      }
+    }
+    Map<String, String> alerts = new TreeMap<>();
+    all.entrySet().stream()
+        .sorted(Comparator.comparing(it -> !told.containsKey(it.getKey())))
+        .limit(MAX_ALERTS)
+        .forEach(it -> alerts.put(it.getKey(), it.getValue()));
+    if (all.size() > MAX_ALERTS) {
+      alerts.put(ALERT_PREFIX + "more", "more watchers need attention");
+    }
+    return alerts;
+  }
+
+  private static String key(StoredWatcher watcher, WatcherState state) {
+    return ALERT_PREFIX
+        + watcher.source().id()
+        + "/"
+        + state.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  private static String name(StoredWatcher watcher) {
+    Source source = watcher.source();
+    return "the watcher on %s for bucket %s (%s)"
+        .formatted(source.host(), source.bucket(), source.id());
+  }
+
+  private List<Assessment> assess(String keyPrefix) {
+    Map<String, Set<String>> validByAccount = new HashMap<>();
+    List<StoredWatcher> watchers =
+        records.stream(StoredWatcher.KIND, keyPrefix).map(Row::value).toList();
+    long now = clock.currentMillis();
+    List<Assessment> assessments = new ArrayList<>();
+    for (StoredWatcher watcher : watchers) {
+      Set<String> valid =
+          validByAccount.computeIfAbsent(
+              watcher.account(), account -> CredentialStatus.validIds(records, account, now));
+      assessments.add(new Assessment(watcher, findings(watcher, valid, now)));
+    }
+    return assessments;
+  }
+
+  private static List<Finding> findings(StoredWatcher watcher, Set<String> valid, long now) {
+    // Someone who tries the command with an ordinary login and stops it has no use for a warning
+    // when that login expires.
+    Optional<Lifetime> credential =
+        watcher.credential().filter(it -> !(it.session() && watcher.exited()));
+    String renew = "log in on that PC with a new token";
+    List<Finding> findings = new ArrayList<>();
+    if (credential.filter(it -> !valid.contains(it.id())).isPresent()) {
+      findings.add(
+          new Finding(
+              WatcherState.TOKEN_EXPIRED,
+              "can't upload, because its token has expired or was revoked, or its account is disabled",
+              renew));
+    } else if (credential.filter(it -> expiresSoon(it, now)).isPresent()) {
+      findings.add(
+          new Finding(
+              WatcherState.TOKEN_EXPIRING,
+              "has a token that expires within " + period(credential.get().expiresMillis() - now),
+              renew));
+    }
+    if (watcher.maxSilenceMillis().filter(it -> now - watcher.seenMillis() > it).isPresent()) {
+      findings.add(
+          new Finding(
+              WatcherState.SILENT,
+              "hasn't checked in for more than " + period(watcher.maxSilenceMillis().get()),
+              "check that the PC is on and connected, and that 'millrace sync --watch' is running"));
+    }
+    if (watcher.stuck()) {
+      findings.add(
+          new Finding(WatcherState.STUCK, "is stuck", "check the command's output on that PC"));
+    }
+    findings.sort(Comparator.comparing(Finding::state).reversed());
+    return findings;
+  }
+
+  private static boolean expiresSoon(Lifetime credential, long now) {
+    long lifetime = credential.expiresMillis() - credential.createdMillis();
+    return credential.expiresMillis() - now
+        < Math.min(EXPIRY_WARNING.toMillis(), lifetime / LIFETIME_PER_WARNING);
+  }
+
+  /// Formats a period, rounded up to whole minutes, hours or days.
+  private static String period(long millis) {
+    long minutes = Math.ceilDiv(millis, Duration.ofMinutes(1).toMillis());
+    long hours = Math.ceilDiv(minutes, 60);
+    if (hours > 72) {
+      return Math.ceilDiv(hours, 24) + " days";
+    }
+    return minutes >= 120 ? hours + " hours" : minutes + (minutes == 1 ? " minute" : " minutes");
+  }
+
+  private Watcher describe(Assessment assessment) {
+    StoredWatcher watcher = assessment.watcher();
+    Source source = watcher.source();
+    boolean offline = watcher.exited() || watcher.overdue(clock.currentMillis());
+    return new Watcher(
+        source.id(),
+        watcher.owner(),
+        source.host(),
+        source.folder(),
+        source.bucket(),
+        source.prefix(),
+        assessment.findings().stream()
+            .map(Finding::state)
+            .findFirst()
+            .orElse(offline ? WatcherState.OFFLINE : WatcherState.ACTIVE),
+        watcher.seenMillis(),
+        watcher.scanMillis(),
+        watcher.uploadMillis(),
+        watcher.waiting().map(StoredWatcher.Waiting::file),
+        watcher.waiting().map(StoredWatcher.Waiting::sinceMillis),
+        watcher.credential().map(Lifetime::expiresMillis).filter(it -> it != Long.MAX_VALUE),
+        watcher.maxSilenceMillis(),
+        Stream.concat(
+                assessment.findings().stream()
+                    .filter(it -> it.state() != WatcherState.STUCK)
+                    .map(it -> "The watcher " + it.what() + ": " + it.remedy() + "."),
+                watcher.problems().stream())
+            .toList());
+  }
+}

@@ -1,0 +1,275 @@
+package dev.millrace.rights.volunteers;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.VolunteerOperations;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.VolunteerId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.model.task.Reputation;
+import dev.millrace.model.task.Verdict;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.VolunteerLedger;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.rights.volunteers.UncheckedJobs.History;
+import dev.millrace.wire.FeatureFormat;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The volunteer records that balancers and gateways read and write. Balancers may use the kinds
+/// whose names start with `job`. A volunteer has a reputation for as long as its token is valid.
+/// Thread-safe.
+public final class VolunteerRecords implements VolunteerLedger {
+  private static final Logger LOG = LoggerFactory.getLogger(VolunteerRecords.class);
+
+  /// The token of a volunteer, stored under its name.
+  record Token(String id, String hash, long createdMillis) {}
+
+  /// The permission to send a bucket's files to volunteers, stored under the bucket's name. It
+  /// doesn't apply to a later bucket with that name.
+  record Allowed(long bucketId) {}
+
+  /// The connection of a volunteer, stored under its id. Its gateway renews it every
+  /// [#PRESENCE_MILLIS].
+  ///
+  /// @param session distinguishes one connection from the next
+  public record Presence(
+      String session, VolunteerOperations.State state, VolunteerOperations.Connection connection) {}
+
+  /// A gateway's public address and the fingerprint of its certificate, stored under its node's id.
+  public record GatewayAddress(String url, Optional<String> fingerprint) {
+    /// Volunteers get a fingerprint only with an HTTPS address.
+    GatewayAddress forVolunteers() {
+      return url.startsWith("https:") ? this : new GatewayAddress(url, Optional.empty());
+    }
+  }
+
+  /// The holder of a valid token.
+  public record Holder(VolunteerId id, String name) {}
+
+  public static final long PRESENCE_MILLIS = 60_000;
+
+  static final Kind<Token> TOKENS = new Kind<>("volunteer", Token.class, Kind.Access.GRANTS);
+  static final Kind<Reputation> REPUTATIONS =
+      new Kind<>("job-volunteer", Reputation.class, Kind.Access.GRANTS);
+  static final Kind<Allowed> BUCKETS =
+      new Kind<>("job-volunteer-bucket", Allowed.class, Kind.Access.GRANTS);
+  static final Kind<Presence> PRESENCES =
+      new Kind<>("volunteer-presence", Presence.class, Kind.Access.NONE);
+  private static final Kind<GatewayAddress> GATEWAYS =
+      new Kind<>("volunteer-gateway", GatewayAddress.class, Kind.Access.NONE);
+
+  /// The pattern for volunteer names, which need no shell quoting and can't be mistaken for an
+  /// option.
+  static final String NAME = "[a-z0-9][a-z0-9._-]{0,39}";
+
+  private final Catalog catalog;
+  private final Records records;
+
+  public VolunteerRecords(Catalog catalog) {
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(
+        TOKENS,
+        REPUTATIONS,
+        BUCKETS,
+        PRESENCES,
+        GATEWAYS,
+        UncheckedJobs.SOURCES,
+        UncheckedJobs.INDEX,
+        UncheckedJobs.HISTORIES);
+  }
+
+  static String hash(String token) {
+    return Sha256.of(token.getBytes(UTF_8)).toString();
+  }
+
+  /// Finds the holder of a token, which is a name, a colon and a secret.
+  ///
+  /// @throws MillraceException UNAUTHENTICATED
+  public Holder authenticate(String token) {
+    String name = token.substring(0, Math.max(0, token.indexOf(':')));
+    return Optional.of(name)
+        .filter(it -> it.matches(NAME))
+        .flatMap(it -> records.get(TOKENS, it))
+        .map(Row::value)
+        .filter(
+            known -> MessageDigest.isEqual(known.hash.getBytes(UTF_8), hash(token).getBytes(UTF_8)))
+        .map(known -> new Holder(VolunteerId.parse(known.id), name))
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.UNAUTHENTICATED,
+                "volunteer: its token is unknown or was revoked: ask an administrator for a new one"));
+  }
+
+  @Override
+  public void requireAllowed(BucketName bucket) {
+    if (bucket.system()) {
+      throw new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          "--volunteers: local files and system buckets can't be sent to volunteers: store the input in a bucket that allows volunteers");
+    }
+    if (!allows(bucket)) {
+      throw new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          "bucket '%s': its files may not be sent to volunteers: omit --volunteers, or ask an administrator to run 'millrace volunteers allow %s'"
+              .formatted(bucket, bucket));
+    }
+  }
+
+  /// Returns whether a bucket allows volunteers. Fails with `NO_SUCH_BUCKET` if it did but has
+  /// since been removed.
+  boolean allows(BucketName bucket) {
+    return records
+        .get(BUCKETS, bucket.value())
+        .filter(row -> row.value().bucketId == bucketId(bucket))
+        .isPresent();
+  }
+
+  long bucketId(BucketName bucket) {
+    return catalog.query(new CatalogQuery.GetBucket(bucket)).id();
+  }
+
+  @Override
+  public Map<VolunteerId, Reputation> record(List<Verdict> verdicts) {
+    return Records.retrying(() -> {
+      Map<VolunteerId, Reputation> all = new HashMap<>();
+      List<RecordChange> changes = new ArrayList<>();
+      for (Row<Reputation> row : records.all(REPUTATIONS, "")) {
+        VolunteerId id = VolunteerId.parse(row.key());
+        Reputation now = after(row.value(), id, verdicts);
+        all.put(id, now);
+        if (!now.equals(row.value())) {
+          changes.add(REPUTATIONS.replace(row, now));
+        }
+        if (now.suspended() && !row.value().suspended()) {
+          LOG.warn("event=volunteer-suspended volunteer={} reason=\"a result was wrong\"", id);
+        }
+      }
+      if (!changes.isEmpty()) {
+        records.change(changes);
+      }
+      return all;
+    });
+  }
+
+  private static Reputation after(Reputation before, VolunteerId id, List<Verdict> verdicts) {
+    Reputation now = before;
+    for (Verdict verdict : verdicts) {
+      now = verdict.volunteer().equals(id) ? now.after(verdict.kind()) : now;
+    }
+    return now;
+  }
+
+  /// Records which volunteers computed a job's unverified pieces. This replaces the record from any
+  /// earlier attempt to publish the job, which may have used other pieces.
+  @Override
+  public void noteUnchecked(JobId job, Set<VolunteerId> volunteers) {
+    List<String> ids = volunteers.stream().map(VolunteerId::toString).sorted().toList();
+    List<RecordChange> changes = new ArrayList<>();
+    records
+        .get(UncheckedJobs.SOURCES, job.toString())
+        .ifPresent(before -> changes.addAll(UncheckedJobs.unindex(job, before.value(), ids)));
+    if (!ids.isEmpty() || !changes.isEmpty()) {
+      changes.addAll(UncheckedJobs.put(job, new UncheckedJobs.Sources(ids, true)));
+      records.change(changes);
+    }
+  }
+
+  /// The histories of all volunteers that were ever suspended.
+  List<Row<History>> suspended() {
+    Map<VolunteerId, Reputation> reputations = reputations();
+    Map<String, Row<History>> known = histories();
+    if (reputations.entrySet().stream()
+        .filter(entry -> entry.getValue().suspended())
+        .allMatch(entry -> known.containsKey(entry.getKey().toString()))) {
+      return List.copyOf(known.values());
+    }
+    for (Row<Token> token : records.all(TOKENS, "")) {
+      String id = token.value().id();
+      if (reputations.getOrDefault(VolunteerId.parse(id), Reputation.NEW).suspended()
+          && !known.containsKey(id)) {
+        records.change(suspension(token));
+      }
+    }
+    return List.copyOf(histories().values());
+  }
+
+  private Map<String, Row<History>> histories() {
+    return records.all(UncheckedJobs.HISTORIES, "").stream()
+        .filter(row -> row.value().suspended())
+        .collect(Collectors.toMap(Row::key, row -> row));
+  }
+
+  /// Returns the change that marks a volunteer as suspended in its history.
+  RecordChange suspension(Row<Token> token) {
+    String id = token.value().id();
+    boolean indexed =
+        records.get(UncheckedJobs.HISTORIES, id).filter(row -> row.value().indexed()).isPresent();
+    return UncheckedJobs.HISTORIES.put(
+        id, new History(token.key(), token.value().createdMillis(), true, indexed));
+  }
+
+  /// The reputations of all volunteers whose tokens are valid.
+  public Map<VolunteerId, Reputation> reputations() {
+    return record(List.of());
+  }
+
+  public Map<VolunteerId, Row<Presence>> presences() {
+    return records.all(PRESENCES, "").stream()
+        .collect(Collectors.toMap(row -> VolunteerId.parse(row.key()), row -> row));
+  }
+
+  /// Records a new connection, replacing any earlier one.
+  public void arrive(VolunteerId id, Presence presence) {
+    records.change(PRESENCES.put(id.toString(), presence));
+  }
+
+  /// Replaces a presence. Fails with PRECONDITION_FAILED when it has changed since it was read.
+  public void renew(Row<Presence> read, Presence presence) {
+    records.change(PRESENCES.replace(read, presence));
+  }
+
+  /// Returns the address that a gateway has recorded with [#advertise].
+  public Optional<GatewayAddress> advertised(NodeId gateway) {
+    return records.get(GATEWAYS, gateway.toString()).map(Row::value);
+  }
+
+  /// Records the address of a gateway, for volunteers and for logins that fail over. Returns the
+  /// addresses of all gateways, or none if there is no volunteer to tell.
+  public List<GatewayAddress> advertise(NodeId gateway, Supplier<GatewayAddress> address) {
+    boolean hasVolunteers = !records.list(TOKENS, "", Optional.empty(), 1).entries().isEmpty();
+    if (hasVolunteers || records.inForce(FeatureFormat.RELEASE_07)) {
+      GatewayAddress own = address.get();
+      if (!advertised(gateway).equals(Optional.of(own))) {
+        records.change(GATEWAYS.put(gateway.toString(), own));
+      }
+    }
+    return hasVolunteers
+        ? records.all(GATEWAYS, "").stream()
+            .map(row -> row.value().forVolunteers())
+            .distinct()
+            .toList()
+        : List.of();
+  }
+}

@@ -1,0 +1,287 @@
+package dev.millrace.rules;
+
+import dev.millrace.analyses.TemplateRecords;
+import dev.millrace.analysis.io.Recording;
+import dev.millrace.analysis.job.AnalyseInstruction;
+import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.run.Analyses;
+import dev.millrace.analysis.run.Recordings;
+import dev.millrace.analysis.run.StoredSource;
+import dev.millrace.analysis.signal.Signals;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.analysis.template.TemplateJson;
+import dev.millrace.analysis.template.TemplateScript;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorMessage;
+import dev.millrace.base.Failures;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.AnalysisOperations;
+import dev.millrace.model.AnalysisResults;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.JobState;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import dev.millrace.model.ProgramSettings;
+import dev.millrace.model.StoredVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The rule action that analyses each recording in a separate job, as `analyse` does.
+record AnalysisAction(
+    RuleParts parts, StoredRule rule, RuleScope scope, Caller owner, Template template)
+    implements RuleAction {
+  /// Limits concurrent jobs, because a node rejects more than 4 MiB of templates at once.
+  private static final int MAX_JOBS = 32;
+
+  @Override
+  public int mostFiles() {
+    return 1;
+  }
+
+  @Override
+  public int mostJobs() {
+    return MAX_JOBS;
+  }
+
+  @Override
+  public boolean takes(ObjectKey key) {
+    return scope.selects(key) && Recordings.isMain(KeyPaths.name(key.value()));
+  }
+
+  @Override
+  public boolean hasSets() {
+    return true;
+  }
+
+  @Override
+  public boolean writesFolders() {
+    return true;
+  }
+
+  @Override
+  public boolean mayWrite(String path) {
+    return AnalysisResults.mayHave(path);
+  }
+
+  @Override
+  public Program program(TrackedFile file) {
+    return AnalyseInstruction.program(templateOf(file));
+  }
+
+  @Override
+  public void check() {
+    TemplateRecords.requireFormat(parts.records(), template);
+    // The rest of the template was checked when it was read.
+    var _ = scriptVersions();
+  }
+
+  @Override
+  public Optional<String> software() {
+    return scriptVersions().stream()
+        .flatMap(ref -> ref.version().stream())
+        .map(String::valueOf)
+        .reduce((one, other) -> one + " " + other);
+  }
+
+  /// Returns the current versions of the template's script and environment. Fails if the owner may
+  /// not run them.
+  private List<ObjectRef> scriptVersions() {
+    List<ObjectRef> files =
+        TemplateScript.of(template).map(TemplateScript::files).orElse(List.of());
+    if (!files.isEmpty() && !owner.mayRunCommands()) {
+      throw new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          "template: it has a script, and %s may not run commands: ask an administrator"
+              .formatted(owner.name()));
+    }
+    return files.stream().map(this::current).toList();
+  }
+
+  private ObjectRef current(ObjectRef file) {
+    var found = parts.versions().find(file);
+    if (found.isEmpty()
+        || !parts.guard().may(owner, Right.READ, file.bucket(), file.key().value())) {
+      throw new MillraceException(
+          ErrorCode.NO_SUCH_KEY,
+          "template: %s is missing, or %s may not read it: store it, or give the rule another template"
+              .formatted(Text.printable(file.toString()), owner.name()));
+    }
+    return ObjectRef.of(found.get());
+  }
+
+  @Override
+  public TrackedFile plan(TrackedFile queued, StoredVersion current) {
+    var main = new StoredSource(parts.engine().files(), ObjectRef.of(current), current.sizeBytes());
+    String folder = KeyPaths.parent(current.key().value());
+    List<ObjectKey> companions =
+        Signals.parts(new Recording(main, main::sibling)).stream()
+            .filter(name -> !name.equals(main.name()))
+            .map(name -> new ObjectKey(folder + name))
+            .toList();
+    String path = scope.path(queued.key());
+    // A recording keeps the name of its result, unless an edit has changed the rule's folder.
+    boolean keeps = List.of(path, Recordings.nameOf(path)).contains(queued.output());
+    TrackedFile file =
+        queued.planned(companions, keeps ? queued.output() : outputName(queued.key()));
+    List<ObjectRef> inputs = new ArrayList<>(List.of(main.ref()));
+    for (ObjectKey companion : companions) {
+      Optional<StoredVersion> found = parts.versions().find(scope.current(companion));
+      if (found.isEmpty()) {
+        return file.waitingFor(companion);
+      }
+      inputs.add(ObjectRef.of(found.get()));
+    }
+    if (matchingReport(file, inputs).filter(job -> !isOutdated(job)).isPresent()) {
+      return reportedFailure(file).map(file::failed).orElseGet(file::done);
+    }
+    return file;
+  }
+
+  /// Names the result after the recording without its extension. The extension is kept if another
+  /// recording would get the same name.
+  @Override
+  public String outputName(ObjectKey key) {
+    String stem = Recordings.nameOf(key.value());
+    boolean shared =
+        StoredSource.under(parts.engine().files(), scope.bucket(), stem + ".").stream()
+            .map(other -> other.ref().key())
+            .anyMatch(other ->
+                !other.equals(key)
+                    && takes(other)
+                    && Recordings.nameOf(other.value()).equals(stem));
+    return shared ? scope.path(key) : Recordings.nameOf(scope.path(key));
+  }
+
+  private boolean isOutdated(JobId producer) {
+    return new ProgramVersions(parts).isOutdated(rule, Optional.of(producer));
+  }
+
+  /// Whether a file needs a job only because the built-in analysis has changed.
+  private boolean isRecomputed(TrackedFile file) {
+    return file.producer().filter(this::isOutdated).isPresent()
+        && matchingReport(
+                file,
+                inputs(file)
+                    .flatMap(ref -> parts.versions().find(ref).stream())
+                    .map(ObjectRef::of)
+                    .toList())
+            .isPresent();
+  }
+
+  /// Returns the job that produced the current report, if it read these versions with this template
+  /// and the template's current script.
+  private Optional<JobId> matchingReport(TrackedFile file, List<ObjectRef> inputs) {
+    var report =
+        ObjectRef.current(scope.output().bucket(), new ObjectKey(result(file) + "/" + Report.FILE));
+
+    return parts
+        .versions()
+        .find(report)
+        .filter(version -> !hasDeletionSince(file, version.createdMillis()))
+        .flatMap(version -> version.stored().producer())
+        .filter(job ->
+            parts
+                .versions()
+                .computedBy(job)
+                .filter(spec -> matches(spec, file, inputs))
+                .isPresent());
+  }
+
+  private boolean matches(JobSpec spec, TrackedFile file, List<ObjectRef> inputs) {
+    return spec.program()
+            .with(ProgramSettings.NONE)
+            .equals(program(file).with(ProgramSettings.NONE))
+        && spec.program().settings().withVersions().equals(scriptVersions())
+        && identities(spec.inputs()).equals(identities(inputs));
+  }
+
+  /// Identifies inputs by base name and version id. A version keeps its id when its folder is
+  /// moved, but a report contains its files' names.
+  private static List<String> identities(List<ObjectRef> inputs) {
+    return inputs.stream().map(ref -> KeyPaths.name(ref.key().value()) + ref.version()).toList();
+  }
+
+  private boolean hasDeletionSince(TrackedFile file, long millis) {
+    return parts
+        .versions()
+        .list(new KeyScope(scope.output().bucket(), result(file) + "/"), true, Optional.empty())
+        .anyMatch(it -> it.current() && it.deleteMarker() && it.createdMillis() > millis);
+  }
+
+  @Override
+  public void submit(JobId id, List<TrackedFile> files) {
+    TrackedFile file = files.getFirst();
+    var inputs =
+        inputs(file)
+            .map(ref ->
+                new AnalysisOperations.Input(
+                    ref.bucket(), ref.key(), ref.version(), Optional.empty()))
+            .toList();
+    var request =
+        new AnalysisOperations.Start(
+            scope.output().bucket(), new ObjectKey(result(file)), inputs, templateOf(file));
+    var _ =
+        parts
+            .analyses()
+            .start(
+                owner,
+                request,
+                parts.guard().jobs(owner, id),
+                rule.name(),
+                rule.options().findings(),
+                isRecomputed(file));
+  }
+
+  @Override
+  public Map<ObjectKey, ErrorMessage> failures(JobInfo job, List<TrackedFile> files) {
+    TrackedFile file = files.getFirst();
+    Optional<String> failure =
+        job.state() == JobState.SUCCEEDED ? reportedFailure(file) : Optional.empty();
+    return failure
+        .map(why -> Map.of(file.key(), ErrorMessage.of(ErrorCode.BAD_INPUT, why)))
+        .orElse(Map.of());
+  }
+
+  private Optional<String> reportedFailure(TrackedFile file) {
+    return report(file.output())
+        .map(Report::failure)
+        .orElse(Optional.of(Report.FILE + ": it was deleted or replaced: retry the rule"));
+  }
+
+  /// Reads an output's report. Returns empty if it was deleted or replaced by another file.
+  Optional<Report> report(String output) {
+    return Failures.emptyOn(
+        Failures.USER_ERRORS,
+        () ->
+            Analyses.report(
+                parts.engine().files(), scope.output().bucket(), scope.output().path() + output));
+  }
+
+  private Stream<ObjectRef> inputs(TrackedFile file) {
+    return Stream.concat(
+        Stream.of(file.in(scope.bucket())), file.companions().stream().map(scope::current));
+  }
+
+  private String templateOf(TrackedFile file) {
+    return TemplateJson.argument(template.forFile(place(file)));
+  }
+
+  private String place(TrackedFile file) {
+    return scope.bucket() + "/" + file.input();
+  }
+
+  private String result(TrackedFile file) {
+    return scope.output().path() + file.output();
+  }
+}

@@ -1,0 +1,251 @@
+package dev.millrace.rules;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorMessage;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Jobs;
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.client.access.Caller;
+import dev.millrace.model.BackgroundProcesses;
+import dev.millrace.model.CompanionRule;
+import dev.millrace.model.DeltaNames;
+import dev.millrace.model.EachNames;
+import dev.millrace.model.FailureKind;
+import dev.millrace.model.InputGroup;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.JobSandbox;
+import dev.millrace.model.JobState;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Overwrite;
+import dev.millrace.model.Program;
+import dev.millrace.model.ProgramSettings;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.WithFiles;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.task.JobHistory;
+import dev.millrace.wire.FeatureFormat;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The rule action that runs a program as `run --each` does. The balancer skips inputs whose
+/// outputs are up to date.
+///
+/// @param pattern a job request that supplies the program and the options
+record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pattern)
+    implements RuleAction {
+  private static final int MAX_JOBS = 8;
+
+  @Override
+  public int mostFiles() {
+    return CatalogCommand.PublishFiles.FILES / companions().groupSize();
+  }
+
+  @Override
+  public int mostJobs() {
+    return MAX_JOBS;
+  }
+
+  @Override
+  public boolean takes(ObjectKey key) {
+    return scope.selects(key)
+        && !(hasSets() && companions().of(key.value()).isEmpty())
+        && !isUnnamedLog(key);
+  }
+
+  private boolean isUnnamedLog(ObjectKey key) {
+    return pattern.program().isQuery()
+        && DeltaNames.isInternal(key.value())
+        && !DeltaNames.isInternal(scope.selection().name());
+  }
+
+  @Override
+  public boolean hasSets() {
+    return !companions().isEmpty();
+  }
+
+  @Override
+  public String outputName(ObjectKey key) {
+    return EachNames.output(pattern.program(), scope.path(key));
+  }
+
+  @Override
+  public boolean writesFolders() {
+    return switch (pattern.program()) {
+      case Program.Instruction named -> parts.engine().jobs().instruction(named.name()).files();
+      case Program.Executable command -> command.files();
+    };
+  }
+
+  @Override
+  public boolean mayWrite(String path) {
+    return true;
+  }
+
+  @Override
+  public Program program(TrackedFile file) {
+    return pattern.program();
+  }
+
+  private CompanionRule companions() {
+    return pattern.program().settings().companions();
+  }
+
+  /// Validates the program by submitting a job for a file that doesn't exist. A job's program is
+  /// checked before its inputs are looked up, so this tests the program without the job ever being
+  /// accepted.
+  @Override
+  public void check() {
+    String absent = parts.ids().timeOrdered().toString();
+    try {
+      var _ =
+          parts
+              .guard()
+              .jobs(owner)
+              .submit(
+                  request(List.of(TrackedFile.of(new ObjectKey(scope.input().path() + absent)))));
+    } catch (MillraceException e) {
+      ProgramSettings settings = pattern.program().settings();
+      if (e.code() != ErrorCode.NO_SUCH_KEY
+          || !settings.with().stream().allMatch(this::exists)
+          || settings
+              .environmentArchive()
+              .filter(it -> parts.versions().find(it).isEmpty())
+              .isPresent()) {
+        throw e;
+      }
+    }
+  }
+
+  @Override
+  public Optional<String> software() {
+    if (pattern.program().isQuery() && parts.records().inForce(FeatureFormat.RELEASE_05)) {
+      // Recheck the files when a Delta log appears or disappears, or if an earlier release ignored
+      // it.
+      return DeltaNames.enclosingFolders(scope.input().path()).stream()
+          .map(root -> new KeyScope(scope.bucket(), root + DeltaNames.LOG))
+          .filter(log -> parts.versions().current(log).findAny().isPresent())
+          .findAny()
+          .map(_ -> DeltaNames.LOG);
+    }
+    Optional<ObjectRef> archive = pattern.program().settings().environmentArchive();
+    Optional<StoredVersion> current = archive.flatMap(parts.versions()::find);
+    if (archive.isPresent() && current.isEmpty()) {
+      check(); // Blocks the rule with the error that a job would get.
+    }
+    Optional<String> version =
+        current.flatMap(found -> ObjectRef.of(found).version()).map(String::valueOf);
+    // Earlier releases killed background processes, so the outputs of such a command are checked
+    // again.
+    return pattern.program() instanceof Program.Executable command
+            && BackgroundProcesses.evident(command)
+            && parts.records().inForce(FeatureFormat.RELEASE_06)
+        ? Optional.of(version.orElse("") + "+background")
+        : version;
+  }
+
+  private boolean exists(WithFiles named) {
+    return parts
+        .versions()
+        .current(new KeyScope(named.bucket(), named.path()))
+        .anyMatch(file -> !file.key().value().endsWith("/"));
+  }
+
+  @Override
+  public TrackedFile plan(TrackedFile file, StoredVersion current) {
+    List<ObjectKey> needed =
+        companions().of(file.key().value()).stream().map(ObjectKey::new).toList();
+    TrackedFile planned = file.planned(needed, "");
+    return needed.stream()
+        .filter(key -> parts.versions().find(scope.current(key)).isEmpty())
+        .findFirst()
+        .map(planned::waitingFor)
+        .orElse(planned);
+  }
+
+  @Override
+  public void submit(JobId id, List<TrackedFile> files) {
+    var _ = parts.guard().jobs(owner, id).submit(request(files));
+  }
+
+  /// Returns the options for the rule's jobs, which are never trusted and never overwrite a user's
+  /// own file.
+  JobOptions options() {
+    return pattern
+        .options()
+        .withSandbox(Optional.of(JobSandbox.STRICTEST))
+        .withOverwrite(
+            parts.records().inForce(FeatureFormat.RELEASE_07)
+                ? Optional.of(Overwrite.of(Overwrite.Mode.GENERATED))
+                : Optional.empty());
+  }
+
+  private JobRequest request(List<TrackedFile> files) {
+    Program program = pattern.program();
+    return new JobRequest(
+        program.with(program.settings().withEach(true)),
+        files.stream().map(file -> file.in(scope.bucket())).toList(),
+        files.stream().map(file -> scope.path(file.key())).toList(),
+        Optional.of(scope.output().bucket()),
+        Optional.of(new ObjectKey(scope.output().path())),
+        options(),
+        JobRequest.Reuse.ALLOWED,
+        List.of());
+  }
+
+  @Override
+  public Map<ObjectKey, ErrorMessage> failures(JobInfo job, List<TrackedFile> files) {
+    if (job.state() != JobState.FAILED) {
+      return Map.of();
+    }
+    List<InputGroup> inputs =
+        List.copyOf(
+            InputGroup.byOutput(parts.catalog().query(new CatalogQuery.GetJob(job.id())).spec())
+                .values());
+    // An empty input shares another input's task, so task numbers then no longer map to inputs.
+    if (inputs.size() > 1
+        && RuleParts.lookUp(
+                inputs,
+                input ->
+                    parts.versions().find(input.main()).map(StoredVersion::sizeBytes).orElse(0L))
+            .contains(0L)) {
+      return Map.of();
+    }
+    Map<ObjectKey, ErrorMessage> failures = new HashMap<>();
+    failedTasks(job)
+        .forEach((task, reason) -> {
+          if (task < inputs.size()) {
+            failures.put(new ObjectKey(scope.input().path() + inputs.get(task).label()), reason);
+          }
+        });
+    return failures;
+  }
+
+  /// Returns the errors by task number. The job record has full messages for the first failures,
+  /// and the job history has short messages for more.
+  private Map<Integer, ErrorMessage> failedTasks(JobInfo job) {
+    Jobs jobs = parts.guard().jobs(owner);
+    Map<Integer, ErrorMessage> reasons = new HashMap<>();
+    for (var attempt : JobHistory.whole(from -> jobs.pieces(job.id(), from)).attempts()) {
+      switch (attempt.outcome()) {
+        case FAILED ->
+            reasons.put(
+                attempt.task().task(), ErrorMessage.of(ErrorCode.PROGRAM_FAILED, attempt.detail()));
+        case LIMIT ->
+            reasons.put(
+                attempt.task().task(), ErrorMessage.of(ErrorCode.LIMIT_HIT, attempt.detail()));
+        default -> reasons.remove(attempt.task().task());
+      }
+    }
+    job.failures().stream()
+        .filter(failure -> failure.kind() != FailureKind.LOST)
+        .forEach(failure -> reasons.put(failure.task().task(), failure.error()));
+    return reasons;
+  }
+}

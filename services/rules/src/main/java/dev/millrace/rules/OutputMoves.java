@@ -1,0 +1,289 @@
+package dev.millrace.rules;
+
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.MoveOperations.Renamed;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.FormerName;
+import dev.millrace.records.Versions;
+import dev.millrace.records.move.Move;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// Works out how a move affects the outputs of one rule. It changes nothing, and each instance
+/// serves one request. Thread-safe.
+final class OutputMoves {
+  private final RuleParts parts;
+  private final StoredRule rule;
+  private final Move move;
+  private final RuleScope scope;
+  private final Versions versions;
+  private final Caller owner;
+  private final Outputs outputs;
+  private final OutputSources sources;
+
+  OutputMoves(RuleParts parts, StoredRule rule, Move move) {
+    this.parts = parts;
+    this.rule = rule;
+    this.move = move;
+    this.scope = rule.scope();
+    this.versions = parts.versions();
+    this.owner = parts.accounts().apply(rule.owner().id()).orElse(move.caller());
+    this.outputs = new Outputs(parts, rule, parts.ledger(rule), parts.action(rule, owner));
+    this.sources = new OutputSources(parts);
+  }
+
+  /// Returns the outputs to include in the move itself. These are the output folder of a moved
+  /// folder, or else the outputs of files that have already left the rule, because the rule doesn't
+  /// see their moves.
+  Stream<Renamed> along() {
+    return move.renames().stream()
+        .flatMap(rename -> wholeFolder(rename).map(Stream::of).orElseGet(() -> ofLeft(rename)));
+  }
+
+  /// Counts the outputs of files that have left the rule, for which the move found no new name.
+  long leftBehind() {
+    return move.renames().stream()
+        .filter(rename -> !goesAlong(folderOutside(rename.from())))
+        .flatMap(this::ofLeft)
+        .filter(output -> move.target(output.from()).isEmpty())
+        .count();
+  }
+
+  /// Returns the first output folder that keeps its name although its input folder moves.
+  Optional<KeyScope> stayingFolder() {
+    return move.sources().stream()
+        .filter(source -> source.folder() && scope.mayRead(source))
+        .map(this::folderOf)
+        .filter(folder -> !goesAlong(folder))
+        .flatMap(Optional::stream)
+        .findFirst();
+  }
+
+  /// Counts the queued inputs that the move takes out of the rule before they have been processed.
+  long unprocessed() {
+    return outputs
+        .names()
+        .ledger()
+        .files(TrackedFile.State.QUEUED)
+        .filter(file ->
+            move.target(KeyScope.of(scope.bucket(), file.input()))
+                .filter(to -> !outputs.isInput(to))
+                .isPresent())
+        .filter(file -> versions.find(file.in(scope.bucket())).isPresent())
+        .count();
+  }
+
+  /// Predicts the moves that [Relocation] will make afterwards. They are derived from names alone,
+  /// because a job may still store an output before then.
+  Stream<Move> later() {
+    Stream<Renamed> ofInputs =
+        move.renames().stream()
+            .filter(
+                it -> it.from().folder() ? scope.mayRead(it.from()) : outputs.isInput(it.from()))
+            .filter(it -> !goesAlong(folderOf(it.from())))
+            .flatMap(rename -> eachFile(rename, this::ofInput));
+    return Stream.concat(ofInputs, move.renames().stream().flatMap(this::ofUnfollowed))
+        .filter(it -> !it.from().equals(it.to()) && move.target(it.from()).isEmpty())
+        .gather(Gatherers.windowFixed(Relocation.BATCH_OUTPUTS))
+        .map(renames -> new Move(owner, renames, false, true, Optional.empty()));
+  }
+
+  private boolean goesAlong(Optional<KeyScope> folder) {
+    return folder.flatMap(move::target).isPresent();
+  }
+
+  /// Returns the output folder for an input folder, unless it would contain all of the rule's
+  /// outputs.
+  private Optional<KeyScope> folderOf(KeyScope folder) {
+    return folder.folder() && !folder.covers(scope.input()) && scope.mayRead(folder)
+        ? amongOutputs(folder.path().substring(scope.input().path().length()))
+        : folderOutside(folder);
+  }
+
+  private Optional<KeyScope> folderOutside(KeyScope folder) {
+    return folder.folder() && !folder.covers(scope.input())
+        ? amongOutputs(Outputs.LEFT + outputs.pathOutside(folder))
+        : Optional.empty();
+  }
+
+  private Optional<KeyScope> amongOutputs(String path) {
+    return unlessRefused(() -> new KeyScope(scope.output().bucket(), scope.output().path() + path));
+  }
+
+  /// Returns the rename of a whole output folder, if that is safe. The caller needs no permission
+  /// on the outputs, so the folder must contain only job outputs of the files being moved.
+  private Optional<Renamed> wholeFolder(Renamed rename) {
+    return folderOf(rename.from())
+        .filter(from -> !versions.isVacant(from))
+        .flatMap(from -> folderOf(rename.to()).map(to -> new Renamed(from, to)))
+        .filter(it -> versions.isVacant(it.to()) && !it.from().covers(it.to()))
+        .filter(it ->
+            lookUp(
+                    stored(it.from(), true),
+                    file -> inputOf(file).filter(ref -> isIn(rename.from(), ref)).isPresent())
+                .allMatch(Boolean::booleanValue));
+  }
+
+  private boolean isIn(KeyScope folder, ObjectRef input) {
+    ObjectRef present = FormerName.present(parts.catalog()::query, input);
+    return folder.covers(KeyScope.of(present.bucket(), present.key()));
+  }
+
+  private Stream<Listed> stored(KeyScope place, boolean allVersions) {
+    return versions
+        .list(place, allVersions, Optional.empty())
+        .filter(it -> !it.deleteMarker() && !it.folderMarker());
+  }
+
+  private Optional<ObjectRef> inputOf(Listed output) {
+    return versions
+        .find(output.in(scope.output().bucket()))
+        .flatMap(sources::of)
+        .map(OutputSources.OutputSource::input);
+  }
+
+  private Stream<Renamed> ofInput(Renamed file) {
+    return outputs.isInput(file.from())
+        ? outputVersions(file.from()).stream().flatMap(version -> places(file, version).stream())
+        : Stream.empty();
+  }
+
+  /// Returns the output renames for files that have left the rule, but that a blocked or busy rule
+  /// hasn't followed yet.
+  private Stream<Renamed> ofUnfollowed(Renamed rename) {
+    return FormerName.arriving(parts.catalog()::query, rename.from())
+        .filter(it -> it.whole() && outputs.isInput(it.from()) && !outputs.isInput(it.to()))
+        .filter(it ->
+            outputs
+                .names()
+                .ledger()
+                .file(new ObjectKey(it.from().path()))
+                .flatMap(file -> NewName.of(parts, scope.bucket(), file))
+                .filter(next -> next.name().equals(it.to()))
+                .isPresent())
+        .map(it -> new Renamed(it.from(), it.to().moved(rename.from(), rename.to())))
+        .flatMap(this::ofInput);
+  }
+
+  private Stream<Renamed> ofLeft(Renamed rename) {
+    Optional<KeyScope> area =
+        rename.from().folder() ? folderOutside(rename.from()) : amongOutputs(Outputs.LEFT);
+    return area.filter(it -> !versions.isVacant(it)).stream()
+        .flatMap(_ -> eachFile(rename, this::ofLeftFile));
+  }
+
+  private Stream<Renamed> ofLeftFile(Renamed file) {
+    if (outputs.isInput(file.from())
+        || (move.skips() && versions.current(file.to()).findAny().isPresent())) {
+      return Stream.empty();
+    }
+    // Versions below a delete marker may belong to another file.
+    Set<VersionId> own =
+        versions
+            .list(file.from(), true, Optional.empty())
+            .takeWhile(it -> !it.deleteMarker())
+            .map(Listed::version)
+            .collect(Collectors.toSet());
+    return outputVersions(file.from()).stream()
+        .flatMap(version ->
+            places(file, version)
+                .flatMap(it -> find(it, version.map(Set::of).orElse(own)))
+                .stream());
+  }
+
+  /// Finds the output of these inputs, which has a numbered name if its usual name was taken.
+  private Optional<Renamed> find(Renamed places, Set<VersionId> inputs) {
+    return numbered(places.from())
+        .takeWhile(place -> place.equals(places.from()) || !versions.isVacant(place))
+        .filter(place ->
+            stored(place, false)
+                .flatMap(file -> inputOf(file).flatMap(ObjectRef::version).stream())
+                .anyMatch(inputs::contains))
+        .findFirst()
+        .filter(from -> !from.equals(places.to()))
+        .flatMap(from ->
+            numbered(places.to())
+                .filter(versions::isVacant)
+                .findFirst()
+                .map(to -> new Renamed(from, to)));
+  }
+
+  private static Stream<KeyScope> numbered(KeyScope place) {
+    return Stream.iterate(1, number -> number + 1)
+        .map(number ->
+            unlessRefused(
+                () -> new KeyScope(place.bucket(), KeyPaths.numbered(place.path(), number))))
+        .takeWhile(Optional::isPresent)
+        .flatMap(Optional::stream);
+  }
+
+  /// Returns the versions of a file that have their own outputs, or a single empty value if outputs
+  /// aren't per version.
+  private List<Optional<VersionId>> outputVersions(KeyScope file) {
+    List<Optional<VersionId>> each =
+        rule.options().eachVersion()
+            ? stored(file, true).map(it -> Optional.of(it.version())).toList()
+            : List.of();
+    return each.isEmpty() ? List.of(Optional.empty()) : each;
+  }
+
+  private Optional<Renamed> places(Renamed file, Optional<VersionId> version) {
+    return unlessRefused(() -> new Renamed(place(file.from(), version), place(file.to(), version)));
+  }
+
+  private KeyScope place(KeyScope file, Optional<VersionId> version) {
+    var key = new ObjectKey(file.path());
+    String name =
+        outputs.nameOf(
+            file.bucket(), version.map(id -> TrackedFile.of(key, id)).orElse(TrackedFile.of(key)));
+    return unlessRefused(() -> outputs.place(name))
+        .orElseGet(() -> new KeyScope(scope.output().bucket(), scope.output().path() + name));
+  }
+
+  private Stream<Renamed> eachFile(Renamed rename, Function<Renamed, Stream<Renamed>> query) {
+    if (!rename.from().folder()) {
+      return query.apply(rename);
+    }
+    return lookUp(
+            stored(rename.from(), false),
+            listed -> {
+              KeyScope from = KeyScope.of(rename.from().bucket(), listed.key());
+              return query
+                  .apply(new Renamed(from, from.moved(rename.from(), rename.to())))
+                  .toList();
+            })
+        .flatMap(List::stream);
+  }
+
+  private static <T> Stream<T> lookUp(Stream<Listed> files, Function<Listed, T> query) {
+    return files
+        .gather(Gatherers.windowFixed(Limits.PAGE_ENTRIES))
+        .flatMap(page -> RuleParts.lookUp(page, query).stream());
+  }
+
+  /// Runs a call, and returns empty on a permanent error. Neither an output name that is too long
+  /// nor a missing program may stop a move.
+  private static <T> Optional<T> unlessRefused(Supplier<T> call) {
+    try {
+      return Optional.of(call.get());
+    } catch (MillraceException e) {
+      if (Dispatcher.mayPass(e)) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+}

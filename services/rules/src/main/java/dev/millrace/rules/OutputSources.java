@@ -1,0 +1,140 @@
+package dev.millrace.rules;
+
+import dev.millrace.model.AnalysisResults;
+import dev.millrace.model.EachNames;
+import dev.millrace.model.InputGroup;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.FormerName;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Finds the inputs from which stored outputs were produced. It caches every job that it reads, so
+/// use each instance for one step only. Thread-safe.
+final class OutputSources {
+  /// @param output the path of the output file, or of the folder if the output has several files
+  /// @param label the input's path relative to the input folder; for an analysis, only its base
+  ///   name
+  /// @param input the main input, under the name that it had when the job ran
+  record OutputSource(Program program, String output, String label, ObjectRef input) {}
+
+  private record Producer(JobSpec spec, Map<String, InputGroup> groups) {}
+
+  private final RuleParts parts;
+  private final Map<JobId, Optional<Producer>> producers = new ConcurrentHashMap<>();
+
+  OutputSources(RuleParts parts) {
+    this.parts = parts;
+  }
+
+  /// Returns the source of a file produced by an analysis, or produced under this path by a job
+  /// with `--each`.
+  ///
+  /// @param path the file's path relative to the output folder
+  Optional<OutputSource> of(StoredVersion file, String path) {
+    return file.stored()
+        .producer()
+        .flatMap(job -> producers.computeIfAbsent(job, this::read))
+        .flatMap(producer -> of(producer, path));
+  }
+
+  private static Optional<OutputSource> of(Producer producer, String path) {
+    JobSpec spec = producer.spec();
+    if (spec.program().isAnalysis()) {
+      ObjectRef main = spec.inputs().getFirst();
+      return Optional.of(AnalysisResults.folderOf(path))
+          .filter(folder -> !folder.isEmpty())
+          .map(folder ->
+              new OutputSource(
+                  spec.program(), KeyPaths.stem(folder), KeyPaths.name(main.key().value()), main));
+    }
+    return EachNames.outputOf(path, producer.groups().keySet(), spec.program())
+        .map(output -> {
+          InputGroup group = Objects.requireNonNull(producer.groups().get(output));
+          return new OutputSource(spec.program(), output, group.label(), group.main());
+        });
+  }
+
+  /// Returns the source of a file that may have been moved since it was made.
+  Optional<OutputSource> of(StoredVersion file) {
+    return madeAs(file, firstName(file));
+  }
+
+  /// Returns the source of a file, or empty if the file still has its original name.
+  Optional<OutputSource> ofMoved(StoredVersion file) {
+    return Optional.of(firstName(file))
+        .filter(name -> !name.equals(KeyScope.of(file.bucket(), file.key())))
+        .flatMap(name -> madeAs(file, name));
+  }
+
+  /// Tries each ancestor of the original name as the output folder, which may have been different
+  /// at the time.
+  private Optional<OutputSource> madeAs(StoredVersion file, KeyScope name) {
+    return name.withAncestors().reversed().stream()
+        .filter(KeyScope::folder)
+        .flatMap(folder -> of(file, name.path().substring(folder.path().length())).stream())
+        .findFirst();
+  }
+
+  private KeyScope firstName(StoredVersion file) {
+    KeyScope name = KeyScope.of(file.bucket(), file.key());
+    for (Set<KeyScope> seen = new HashSet<>(); seen.add(name); ) {
+      name =
+          FormerName.arriving(parts.catalog()::query, name)
+              .filter(move -> move.whole() && move.versions().contains(file.id()))
+              .findFirst()
+              .map(FormerName::from)
+              .orElse(name);
+    }
+    return name;
+  }
+
+  private Optional<Producer> read(JobId id) {
+    return parts
+        .versions()
+        .computedBy(id)
+        .filter(spec -> !spec.inputs().isEmpty())
+        .map(spec ->
+            new Producer(
+                spec, spec.program().settings().each() ? InputGroup.byOutput(spec) : Map.of()));
+  }
+
+  /// Returns an input's current name after whole-history moves, or empty if that file is deleted.
+  Optional<KeyScope> presentName(ObjectRef input) {
+    return existing(FormerName.present(parts.catalog()::query, input));
+  }
+
+  /// Returns an input's current name after whole-history moves and after renames by `mv` and the
+  /// mount, which don't move the output.
+  Optional<KeyScope> lastName(ObjectRef input) {
+    ObjectRef last = input;
+    for (Optional<ObjectRef> next = Optional.of(input); next.isPresent(); next = renamed(last)) {
+      last = FormerName.present(parts.catalog()::query, next.get());
+    }
+    return existing(last);
+  }
+
+  private Optional<ObjectRef> renamed(ObjectRef ref) {
+    return FormerName.leaving(parts.catalog()::query, KeyScope.of(ref.bucket(), ref.key()))
+        .filter(
+            move -> !move.whole() && ref.version().filter(move.versions()::contains).isPresent())
+        .reduce((_, later) -> later)
+        .map(move ->
+            new ObjectRef(move.to().bucket(), new ObjectKey(move.to().path()), move.copy()));
+  }
+
+  private Optional<KeyScope> existing(ObjectRef ref) {
+    return Optional.of(KeyScope.of(ref.bucket(), ref.key()))
+        .filter(name -> parts.versions().current(name).findAny().isPresent());
+  }
+}

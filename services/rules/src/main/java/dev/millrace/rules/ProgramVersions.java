@@ -1,0 +1,53 @@
+package dev.millrace.rules;
+
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.Program;
+import dev.millrace.model.Provenance;
+import dev.millrace.model.Sha256;
+import dev.millrace.program.Instructions;
+import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.task.ResultKey;
+import java.util.List;
+import java.util.Optional;
+
+/// Tracks the versions of the built-in programs whose results rules keep up to date: analyses and
+/// queries.
+record ProgramVersions(RuleParts parts) {
+  private static final class BuiltInPrograms {
+    static final Instructions ALL = Instructions.load();
+  }
+
+  /// Returns the program digest that a new job of this rule would record in its provenance, or
+  /// empty if the rule runs another kind of program.
+  Optional<Sha256> digest(StoredRule rule) {
+    if (rule.job().isPresent() && !rule.isQuery()) {
+      return Optional.empty();
+    }
+    String name = rule.isQuery() ? Program.SQL : Program.ANALYSIS;
+    return BuiltInPrograms.ALL.has(name)
+        ? Optional.of(
+            ResultKey.program(
+                new Program.Instruction(name, List.of()),
+                _ -> BuiltInPrograms.ALL.find(name).semantics()))
+        : Optional.empty();
+  }
+
+  /// Whether an output was computed by another version of the rule's program, or by an unknown one.
+  boolean isOutdated(StoredRule rule, Optional<JobId> producer) {
+    Optional<Sha256> current = digest(rule);
+    return current.isPresent()
+        && !current.equals(
+            producer
+                .flatMap(parts.versions()::job)
+                .flatMap(Job::provenance)
+                .map(Provenance::program))
+        && isUpgradeFinished();
+  }
+
+  /// Returns whether the upgrade is finished. Until then, nodes may run different versions of a
+  /// program.
+  boolean isUpgradeFinished() {
+    return parts.records().inForce(FeatureFormat.newest());
+  }
+}

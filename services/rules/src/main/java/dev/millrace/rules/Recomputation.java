@@ -1,0 +1,106 @@
+package dev.millrace.rules;
+
+import dev.millrace.model.Sha256;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/// Recomputes a rule's outputs after an upgrade has changed its built-in program. Not thread-safe.
+/// See decision 227.
+///
+/// It first rewrites `cohort.csv`, so that no outdated result is shown as green. It then queues a
+/// few outdated files whenever nothing else is waiting, so a new file never waits behind the
+/// backlog.
+record Recomputation(RuleParts parts, StoredRule rule, RuleLedger ledger, RuleAction action) {
+  /// How far the files have been checked.
+  ///
+  /// @param after the key of the last file that was checked
+  /// @param resumedMillis when the current stretch of work began
+  record Cursor(String after, long resumedMillis) {
+    static final Cursor START = new Cursor("", 0);
+  }
+
+  /// The backlog takes at most a quarter of a rule's jobs.
+  private static final int JOB_SHARE = 4;
+
+  private static final int MAX_FILES_PER_JOB = 16;
+  private static final int MAX_CHECKED_FILES = 200;
+
+  /// `cohort.csv` is written only while the rule is idle, so the work pauses for it this often. A
+  /// large table takes longer to write, and gets longer stretches.
+  private static final long STRETCH_MILLIS = 30_000;
+
+  private static final long STRETCH_MILLIS_PER_FILE = 10;
+
+  /// Whether any output may still be outdated.
+  boolean isPending() {
+    return ledger.progress().recomputing().isPresent() || newDigest().isPresent();
+  }
+
+  private Optional<String> newDigest() {
+    var versions = new ProgramVersions(parts);
+    Optional<String> digest = versions.digest(rule).map(Sha256::toString);
+    boolean changed = digest.isPresent() && !digest.equals(ledger.progress().programDigest());
+    return changed && versions.isUpgradeFinished() ? digest : Optional.empty();
+  }
+
+  /// Starts recomputing if the program has a new version, even if the rule is paused.
+  void begin() {
+    Optional<String> digest = newDigest();
+    if (digest.isEmpty()) {
+      return;
+    }
+    RuleProgress next = ledger.progress().withProgramDigest(digest);
+    if (next.outcomes() == 0) {
+      ledger.commit(next);
+    } else if (action instanceof SummaryAction) {
+      ledger.commit(next.withCohortDue());
+    } else {
+      if (rule.summarizes()) {
+        new CohortWriter(parts, rule).writeNow(ledger);
+      }
+      ledger.commit(next.withRecomputing(Optional.of(Cursor.START)));
+    }
+  }
+
+  /// Queues the next outdated files, unless the rule has more urgent work.
+  void advance() {
+    RuleProgress progress = ledger.progress();
+    int freeJobs = action.mostJobs() / JOB_SHARE - progress.jobs().size();
+    Cursor cursor = progress.recomputing().orElse(null);
+    if (cursor == null
+        || freeJobs <= 0
+        || progress.scanAfter().isPresent()
+        || progress.count(TrackedFile.State.QUEUED) > 0) {
+      return;
+    }
+    long now = parts.clock().currentMillis();
+    boolean stretchOver =
+        Math.abs(now - cursor.resumedMillis())
+            > STRETCH_MILLIS + STRETCH_MILLIS_PER_FILE * progress.count(TrackedFile.State.DONE);
+    if (stretchOver && new CohortWriter(parts, rule).isDue(progress)) {
+      return;
+    }
+    int wanted = freeJobs * Math.min(MAX_FILES_PER_JOB, action.mostFiles());
+    List<RuleLedger.Transition> outdated = new ArrayList<>();
+    Iterator<TrackedFile> files = ledger.filesAfter(cursor.after()).iterator();
+    String after = cursor.after();
+    for (int i = 0; i < MAX_CHECKED_FILES && outdated.size() < wanted && files.hasNext(); i++) {
+      TrackedFile file = files.next();
+      after = file.key().value();
+      if (new ProgramVersions(parts)
+          .isOutdated(rule, file.inJob() ? file.job() : file.producer().or(file::job))) {
+        outdated.add(new RuleLedger.Transition(file, file.changed()));
+      }
+    }
+    ledger.apply(outdated);
+    ledger.commit(
+        ledger
+            .progress()
+            .withRecomputing(
+                files.hasNext()
+                    ? Optional.of(new Cursor(after, stretchOver ? now : cursor.resumedMillis()))
+                    : Optional.empty()));
+  }
+}

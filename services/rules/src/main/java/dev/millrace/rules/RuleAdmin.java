@@ -1,0 +1,251 @@
+package dev.millrace.rules;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Permission;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.RuleOperations;
+import dev.millrace.client.operation.RuleOperations.OtherRule;
+import dev.millrace.client.operation.RuleOperations.RuleChange;
+import dev.millrace.client.operation.RuleOperations.RuleDefinition;
+import dev.millrace.client.operation.RuleOperations.RuleFilter;
+import dev.millrace.client.operation.RuleOperations.RuleList;
+import dev.millrace.client.operation.RuleOperations.RuleName;
+import dev.millrace.client.operation.RuleOperations.RuleStatus;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.records.Handlers;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.Updates;
+import dev.millrace.records.audit.Audit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// Implements [RuleOperations]. Another user's rule is reported as `NO_SUCH_RECORD`. Thread-safe.
+public final class RuleAdmin {
+  record Addition() {}
+
+  /// A single record that is rewritten with every rule definition, so that two concurrent
+  /// definitions can't create a cycle between rules.
+  static final Kind<Addition> ADDITION =
+      new Kind<>("rule-addition", Addition.class, Kind.Access.NONE);
+
+  private final RuleParts parts;
+  private final RuleRunner runner;
+  private final Audit audit;
+  private final Function<String, Optional<String>> accountIds;
+  private final Records records;
+  private final RuleViews views;
+  private final Updates updates = new Updates();
+
+  /// @param accountIds looks up an account's id by name
+  public RuleAdmin(
+      RuleParts parts,
+      RuleRunner runner,
+      Audit audit,
+      Function<String, Optional<String>> accountIds) {
+    this.accountIds = accountIds;
+    this.parts = parts;
+    this.runner = runner;
+    this.audit = audit;
+    this.records = parts.records();
+    this.views = new RuleViews(parts);
+  }
+
+  public void addTo(Handlers handlers) {
+    handlers.add(RuleOperations.ADD_RULE, this::add);
+    handlers.add(RuleOperations.LIST_RULES, this::list);
+    handlers.add(
+        RuleOperations.GET_RULE,
+        (caller, name) -> views.details(caller, find(caller, name).value()));
+    handlers.add(
+        RuleOperations.PAUSE_RULE,
+        (caller, name) ->
+            change(caller, name, "pause-rule", rule -> rule.with(rule.bucketIds(), true), false));
+    handlers.add(
+        RuleOperations.RESUME_RULE,
+        (caller, name) ->
+            change(
+                caller,
+                name,
+                "resume-rule",
+                rule -> rule.with(parts.bucketIds(rule.definition()), false),
+                false));
+    handlers.add(
+        RuleOperations.RETRY_RULE,
+        (caller, name) -> change(caller, name, "retry-rule", rule -> rule, true));
+    handlers.add(RuleOperations.EDIT_RULE, this::edit);
+    handlers.add(RuleOperations.LIST_ORPHANS, (caller, name) -> orphans(caller, name).list());
+    handlers.add(
+        RuleOperations.PRUNE_RULE,
+        (caller, name) -> orphans(caller, name).prune(parts.guard().files(caller)));
+    handlers.add(RuleOperations.ADVANCE_RULE, this::advance);
+    handlers.addAction(RuleOperations.REMOVE_RULE, this::remove);
+  }
+
+  private RuleStatus add(Caller caller, RuleDefinition definition) {
+    var definitions = new RuleDefinitions(parts);
+    StoredRule rule =
+        definitions.checked(parts.ids().timeOrdered().toString(), caller, definition, false);
+    return views.status(
+        Records.retrying(() -> {
+          List<RecordChange> changes = definitions.admission(rule);
+          Collections.addAll(
+              changes,
+              StoredRule.KIND.create(rule.name(), rule),
+              RuleProgress.KIND.create(rule.id(), RuleProgress.NEW),
+              audit.entry(caller, "add-rule", rule.summary()));
+          records.change(changes);
+          return rule;
+        }));
+  }
+
+  private RuleStatus edit(Caller caller, RuleChange change) {
+    var definitions = new RuleDefinitions(parts);
+    return views.status(
+        updates.run(
+            change.name(),
+            () -> {
+              Row<StoredRule> row = find(caller, new RuleName(change.name()));
+              StoredRule before = row.value();
+              RuleDefinition definition = change.definition().orElse(before.definition());
+              if (!definition.name().equals(before.name())) {
+                throw RuleDefinitions.invalid(
+                    before.definition(), "a rule can't be renamed: remove it and add a new one");
+              }
+              Caller owner =
+                  change
+                      .owner()
+                      .map(name -> newOwner(caller, name))
+                      .orElseGet(() -> parts.account(before));
+              StoredRule after =
+                  definitions.checked(before.id(), owner, definition, before.paused());
+              definitions.replace(
+                  row,
+                  after,
+                  audit.entry(caller, "edit-rule", after.summary() + " as " + owner.name()));
+              return after;
+            }));
+  }
+
+  /// Looks up a rule's new owner. A rule runs with its owner's permissions, so only an
+  /// administrator may transfer it.
+  private Caller newOwner(Caller caller, String name) {
+    Permission.ADMINISTRATOR.check(caller, "owner of a rule");
+    return accountIds
+        .apply(name)
+        .flatMap(parts.accounts())
+        .orElseThrow(() ->
+            MillraceException.invalid(
+                "account '%s': it does not exist or is disabled: 'millrace users' lists the accounts"
+                    .formatted(Text.printable(name))));
+  }
+
+  private Orphans orphans(Caller caller, RuleName name) {
+    StoredRule rule = find(caller, name).value();
+    KeyScope output = rule.scope().output();
+    parts.guard().require(caller, Right.READ, output.bucket(), output.path());
+    return new Orphans(parts, rule, parts.ledger(rule), parts.action(rule, caller));
+  }
+
+  private RuleList list(Caller caller, RuleFilter filter) {
+    List<RuleStatus> own = new ArrayList<>();
+    List<OtherRule> others = new ArrayList<>();
+    for (StoredRule rule : parts.rules().toList()) {
+      KeyScope input = rule.scope().input();
+      KeyScope output = rule.scope().output();
+      List<KeyScope> folders =
+          filter
+              .folder()
+              .map(folder ->
+                  folder.startsWith(input.toString())
+                      ? List.of(
+                          new KeyScope(input.bucket(), folder.substring(folder.indexOf('/') + 1)))
+                      : Stream.of(output).filter(it -> folder.equals(it.toString())).toList())
+              .orElse(List.of(input, output));
+      if (rule.isManagedBy(caller) && !folders.isEmpty()) {
+        own.add(views.status(rule));
+      } else if (folders.stream()
+          .anyMatch(it -> parts.guard().may(caller, Right.READ, it.bucket(), it.path()))) {
+        others.add(views.summary(rule));
+      }
+    }
+    return new RuleList(own, others);
+  }
+
+  private RuleStatus change(
+      Caller caller,
+      RuleName name,
+      String action,
+      UnaryOperator<StoredRule> change,
+      boolean rescan) {
+    return views.status(
+        updates.run(
+            name.name(),
+            () -> {
+              Row<StoredRule> row = find(caller, name);
+              StoredRule changed = change.apply(row.value());
+              RuleLedger ledger = parts.ledger(changed);
+              RuleProgress progress = ledger.progress().withProblem(Optional.empty());
+              ledger.commit(
+                  rescan || !changed.bucketIds().equals(row.value().bucketIds())
+                      ? progress.rescanning()
+                      : progress,
+                  List.of(
+                      StoredRule.KIND.replace(row, changed),
+                      audit.entry(caller, action, name.name())));
+              return changed;
+            }));
+  }
+
+  private RuleStatus advance(Caller caller, RuleName name) {
+    StoredRule rule = find(caller, name).value();
+    runner.advance(rule);
+    return views.status(rule);
+  }
+
+  /// Removes a rule. The feed cursor is deleted first, because a rule does nothing without it. The
+  /// rule's own record is deleted last, so that an interrupted removal can be repeated.
+  private void remove(Caller caller, RuleName name) {
+    StoredRule rule = find(caller, name).value();
+    rule.buckets().forEach(bucket -> parts.feed(bucket).unsubscribe(rule.subscriber()));
+    var _ = change(caller, name, "remove-rule", same -> same, false);
+    parts.cancelJobs(rule, _ -> true);
+
+    for (Kind<?> kind : List.of(RuleLedger.BY_COMPANION, RuleLedger.BY_STATE, RuleLedger.FILES)) {
+      records.stream(kind, rule.id() + "/")
+          .map(row -> kind.delete(row.key()))
+          .gather(Gatherers.windowFixed(RecordChange.COMMAND_CHANGES))
+          .forEach(records::change);
+    }
+    records
+        .get(StoredRule.KIND, rule.name())
+        .filter(row -> row.value().id().equals(rule.id()))
+        .ifPresent(row ->
+            records.change(
+                StoredRule.KIND.delete(row),
+                RuleProgress.KIND.delete(rule.id()),
+                CohortWriter.KIND.delete(rule.id())));
+  }
+
+  private Row<StoredRule> find(Caller caller, RuleName name) {
+    return records
+        .get(StoredRule.KIND, name.name())
+        .filter(row -> row.value().isManagedBy(caller))
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.NO_SUCH_RECORD,
+                "rule '%s': no such rule: run 'millrace rules' to list them"
+                    .formatted(Text.printable(name.name()))));
+  }
+}

@@ -1,0 +1,293 @@
+package dev.millrace.rules;
+
+import dev.millrace.analysis.template.BuiltIn;
+import dev.millrace.analysis.template.TemplateScript;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.Text;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.MoveOperations.Effect;
+import dev.millrace.client.operation.MoveOperations.Outcome;
+import dev.millrace.client.operation.MoveOperations.Renamed;
+import dev.millrace.client.operation.RuleOperations.RuleDefinition;
+import dev.millrace.model.KeyPattern;
+import dev.millrace.model.KeyScope;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.Versions;
+import dev.millrace.records.audit.Audit;
+import dev.millrace.records.move.Move;
+import dev.millrace.records.move.MoveParticipant;
+import dev.millrace.wire.FeatureFormat;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Updates a rule when its input or output folder is moved. The rule is changed before the first
+/// file moves, and waits until the last one has moved. [OutputMoves] determines which outputs are
+/// included in the move, and [Relocation] moves the others afterwards. Thread-safe.
+public final class RuleMoves implements MoveParticipant {
+  private static final String SUBJECT = "rule";
+
+  private final RuleParts parts;
+  private final Audit audit;
+
+  public RuleMoves(RuleParts parts, Audit audit) {
+    this.parts = parts;
+    this.audit = audit;
+  }
+
+  @Override
+  public List<Effect> plan(Move move) {
+    List<Effect> effects = new ArrayList<>();
+    for (StoredRule rule : parts.rules().toList()) {
+      if (isMoved(move, rule)) {
+        effects.add(
+            obstacle(move, rule)
+                .map(why -> effect(Outcome.STAYS, rule, "stays with the old name, because " + why))
+                .orElseGet(() -> following(move, rule)));
+      } else if (hasResults(rule)) {
+        effects.addAll(ofResults(move, rule));
+      }
+      if (rule.job().stream()
+          .flatMap(job -> job.program().settings().with().stream())
+          .anyMatch(files -> move.target(new KeyScope(files.bucket(), files.path())).isPresent())) {
+        effects.add(
+            effect(
+                Outcome.STAYS, rule, "will be blocked, because it reads these files with --with"));
+      }
+      if (rule.job().stream()
+          .flatMap(job -> job.program().settings().environmentArchive().stream())
+          .anyMatch(it -> move.target(KeyScope.of(it.bucket(), it.key())).isPresent())) {
+        effects.add(
+            effect(Outcome.STAYS, rule, "will be blocked, because this is its environment"));
+      }
+      if (rule
+          .definition()
+          .template()
+          .flatMap(json -> TemplateScript.of(BuiltIn.orJson(json)))
+          .stream()
+          .flatMap(script -> script.files().stream())
+          .anyMatch(it -> move.target(KeyScope.of(it.bucket(), it.key())).isPresent())) {
+        effects.add(
+            effect(
+                Outcome.STAYS,
+                rule,
+                "will be blocked, because its template names this script or environment"));
+      }
+    }
+    return effects;
+  }
+
+  private List<Effect> ofResults(Move move, StoredRule rule) {
+    List<Effect> effects = new ArrayList<>();
+    var results = new OutputMoves(parts, rule, move);
+    RuleScope scope = rule.scope();
+    if (move.sources().stream()
+        .anyMatch(it -> it.folder() ? scope.mayRead(it) : scope.selects(it))) {
+      String rest =
+          results
+              .stayingFolder()
+              .map(it ->
+                  ". Links and permissions on "
+                      + it
+                      + " stay there, and will apply to future results")
+              .orElse("");
+      effects.add(
+          effect(
+              Outcome.FOLLOWS,
+              rule,
+              Text.printable("will also move its results within " + scope.output() + rest)));
+      long waiting = results.unprocessed();
+      if (waiting > 0) {
+        effects.add(
+            effect(
+                Outcome.DIFFERS,
+                rule,
+                "has yet to process %s of these files or versions, and will not do so after they are moved"
+                    .formatted(waiting)));
+      }
+    }
+    long left = results.leftBehind();
+    if (left > 0) {
+      effects.add(
+          effect(Outcome.STAYS, rule, "leaves " + left + " of its results under the old names"));
+    }
+    return effects;
+  }
+
+  @Override
+  public Stream<Renamed> derived(Move move) {
+    return parts
+        .rules()
+        .filter(rule -> !isMoved(move, rule) && hasResults(rule))
+        .flatMap(rule -> new OutputMoves(parts, rule, move).along());
+  }
+
+  @Override
+  public Stream<Move> consequences(Move move) {
+    return parts
+        .rules()
+        .filter(
+            rule -> move.target(rule.scope().input()).isEmpty() || obstacle(move, rule).isPresent())
+        .filter(this::hasResults)
+        .flatMap(rule -> new OutputMoves(parts, rule, move).later());
+  }
+
+  /// Whether the rule has outputs that can follow their inputs.
+  private boolean hasResults(StoredRule rule) {
+    return parts.records().inForce(FeatureFormat.MOVES)
+        && parts.records().get(RuleProgress.KIND, rule.id()).isPresent()
+        && hasItsBuckets(rule);
+  }
+
+  private boolean hasItsBuckets(StoredRule rule) {
+    return Versions.unlessMissing(() -> parts.bucketIds(rule.definition()))
+        .equals(Optional.of(rule.bucketIds()));
+  }
+
+  private static boolean isMoved(Move move, StoredRule rule) {
+    return folders(rule.scope()).anyMatch(folder -> move.target(folder).isPresent());
+  }
+
+  private static Stream<KeyScope> folders(RuleScope scope) {
+    return Stream.of(scope.input(), scope.output());
+  }
+
+  private static RuleDefinition moved(Move move, StoredRule rule) {
+    RuleDefinition old = rule.definition();
+    RuleScope scope = rule.scope();
+    KeyScope input = move.target(scope.input()).orElse(scope.input());
+    KeyScope output = move.target(scope.output()).orElse(scope.output());
+    return new RuleDefinition(
+        old.name(),
+        input.bucket(),
+        input.path() + old.path().substring(scope.input().path().length()),
+        old.include(),
+        old.exclude(),
+        output.bucket(),
+        output.path(),
+        old.template(),
+        old.job(),
+        old.options());
+  }
+
+  /// Returns the reason why a rule can't follow a move, if there is one. Someone who doesn't manage
+  /// the rule must not be able to redirect it to other people's files, or its results to another
+  /// bucket.
+  private Optional<String> obstacle(Move move, StoredRule rule) {
+    RuleScope scope = rule.scope();
+    if (!parts.records().inForce(FeatureFormat.MOVES)) {
+      return Optional.of("the cluster’s upgrade is not finished");
+    }
+    for (KeyScope from : folders(scope).filter(it -> move.target(it).isPresent()).toList()) {
+      KeyScope to = move.target(from).orElseThrow();
+      if (parts.versions().current(to).anyMatch(file -> !file.folderMarker())) {
+        return Optional.of("the new folder has other files");
+      }
+      if (from.equals(scope.input()) ? KeyPattern.isIn(to.path()) : to.path().isEmpty()) {
+        return Optional.of("a rule can’t have the new name as its folder");
+      }
+      if (!rule.isManagedBy(move.caller())
+          && !(to.bucket().equals(from.bucket())
+              && parts.guard().may(move.caller(), Right.READ, to.bucket(), to.path()))) {
+        return Optional.of("only its owner or an administrator can move it there");
+      }
+    }
+    if (!hasItsBuckets(rule)) {
+      return Optional.of("one of its buckets was deleted");
+    }
+    RuleDefinition next = moved(move, rule);
+    List<RuleDefinition> others =
+        parts.rules().filter(it -> !it.id().equals(rule.id())).map(it -> moved(move, it)).toList();
+    return RuleScope.cycle(next, others).isPresent()
+            || others.stream().anyMatch(it -> RuleScope.collide(next, it))
+        ? Optional.of("it would read its own results, or write where another rule does")
+        : Optional.empty();
+  }
+
+  private Effect following(Move move, StoredRule rule) {
+    RuleScope scope = rule.scope();
+    boolean permitted =
+        parts.accounts().apply(rule.owner().id()).stream()
+            .allMatch(owner ->
+                keeps(move, owner, Right.READ, scope.input())
+                    && keeps(move, owner, Right.WRITE, scope.output()));
+    return permitted
+        ? effect(Outcome.FOLLOWS, rule, "will move with the files")
+        : effect(
+            Outcome.DIFFERS,
+            rule,
+            "will move with the files, but will be blocked until its owner has access to the destination");
+  }
+
+  private boolean keeps(Move move, Caller owner, Right right, KeyScope folder) {
+    return move.target(folder).stream()
+            .allMatch(to -> parts.guard().may(owner, right, to.bucket(), to.path()))
+        || (!move.leaveRights()
+            && owner.grants().stream()
+                .filter(grant -> grant.allows(right, folder.bucket(), folder.path()))
+                .anyMatch(grant ->
+                    move.target(new KeyScope(folder.bucket(), grant.prefix())).isPresent()));
+  }
+
+  private static Effect effect(Outcome outcome, StoredRule rule, String what) {
+    return new Effect(
+        SUBJECT,
+        outcome,
+        "The rule " + rule.name() + " of " + rule.owner().name() + " " + what + ".");
+  }
+
+  @Override
+  public void begin(Move move) {
+    parts
+        .rules()
+        .filter(rule -> move.sources().stream().anyMatch(rule.scope().output()::covers))
+        .filter(rule -> !isMoved(move, rule) && hasResults(rule))
+        .forEach(rule -> cancelJobsOfMovedOutputs(move, rule));
+    for (StoredRule rule : parts.rules().filter(it -> isMoved(move, it)).toList()) {
+      // If a rule that was added or edited after the plan conflicts with this one, the move
+      // continues anyway.
+      Failures.tolerating(
+          ErrorCode.INVALID_ARGUMENT, () -> Records.retrying(() -> follow(move, rule.name())));
+    }
+  }
+
+  /// Cancels the jobs that would write under the old name, which a `Deny` statement stops covering
+  /// when the move finishes.
+  private void cancelJobsOfMovedOutputs(Move move, StoredRule rule) {
+    var names = new OutputNames(rule, parts.ledger(rule));
+    RuleScope scope = names.scope();
+    parts.cancelJobs(
+        rule,
+        job ->
+            names.ledger().files(job).stream()
+                .filter(file -> move.target(KeyScope.of(scope.bucket(), file.input())).isPresent())
+                .map(file -> scope.output() + names.of(file))
+                .anyMatch(output ->
+                    move.sources().stream()
+                        .anyMatch(it -> it.folder() && output.startsWith(it.toString()))));
+  }
+
+  private boolean follow(Move move, String name) {
+    Optional<Row<StoredRule>> row =
+        parts
+            .records()
+            .get(StoredRule.KIND, name)
+            .filter(it -> isMoved(move, it.value()) && obstacle(move, it.value()).isEmpty());
+    row.ifPresent(it -> {
+      StoredRule before = it.value();
+      RuleDefinition next = moved(move, before);
+      var after =
+          new StoredRule(before.id(), before.owner(), next, parts.bucketIds(next), before.paused());
+      new RuleDefinitions(parts)
+          .replace(it, after, audit.entry(move.caller(), "move-rule", after.summary()));
+      if (!after.scope().output().equals(before.scope().output())) {
+        parts.cancelJobs(after, _ -> true); // They would write to the old name.
+      }
+    });
+    return row.isPresent();
+  }
+}

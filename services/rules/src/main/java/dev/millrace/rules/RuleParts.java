@@ -1,0 +1,191 @@
+package dev.millrace.rules;
+
+import dev.millrace.analyses.AnalysisRecords;
+import dev.millrace.analysis.template.BuiltIn;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.RuleOperations.RuleDefinition;
+import dev.millrace.client.operation.RuleOperations.RuleOptions;
+import dev.millrace.files.move.Moves;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.DeltaTables;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.Versions;
+import dev.millrace.records.feed.Feed;
+import dev.millrace.rights.guard.Guard;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// The dependencies of the rule classes.
+///
+/// @param records a shared instance, because it caches the active format, which costs a write to
+///   determine
+/// @param engine the engine, without permission checks
+/// @param accounts returns the current caller for an account id, or empty if the account is
+///   disabled or removed
+/// @param erasing tests whether an erasure is in progress
+/// @param mover supplied lazily, because rules are themselves participants in moves
+public record RuleParts(
+    Catalog catalog,
+    Records records,
+    Millrace engine,
+    Guard guard,
+    AnalysisRecords analyses,
+    Function<String, Optional<Caller>> accounts,
+    BooleanSupplier erasing,
+    Supplier<Moves> mover,
+    IdSource ids,
+    Clock clock) {
+  /// Concurrent queries share one round trip among the masters.
+  private static final int LOOKUPS_AT_ONCE = 32;
+
+  static <T, R> List<R> lookUp(Collection<T> things, Function<T, R> query) {
+    return things.stream().gather(Gatherers.mapConcurrent(LOOKUPS_AT_ONCE, query)).toList();
+  }
+
+  Versions versions() {
+    return new Versions(catalog);
+  }
+
+  DeltaTables deltaTables(BucketName bucket) {
+    return new DeltaTables(versions(), guard.deltaLogs(), bucket);
+  }
+
+  Feed feed(BucketName bucket) {
+    return new Feed(catalog, bucket);
+  }
+
+  RuleLedger ledger(StoredRule rule) {
+    return new RuleLedger(records(), rule, ids);
+  }
+
+  Moves moves() {
+    return mover.get();
+  }
+
+  /// Whether a move is under way in the folders of a rule.
+  boolean isMoving(StoredRule rule) {
+    RuleScope scope = rule.scope();
+    return Moves.pending(records()).stream()
+        .flatMap(rename -> Stream.of(rename.from(), rename.to()))
+        .anyMatch(name ->
+            Stream.of(scope.input(), scope.output())
+                .anyMatch(it -> it.covers(name) || name.covers(it)));
+  }
+
+  void cancelJobs(StoredRule rule, Predicate<JobId> which) {
+    for (RuleProgress.Batch batch : ledger(rule).progress().jobs()) {
+      if (which.test(batch.job())) {
+        var _ = Versions.unlessMissing(() -> engine.jobs().cancel(batch.job()));
+      }
+    }
+  }
+
+  Stream<StoredRule> rules() {
+    return records().stream(StoredRule.KIND, "").map(Row::value);
+  }
+
+  /// Returns the other rules whose output names could collide with this rule's.
+  Stream<StoredRule> neighbours(StoredRule rule) {
+    RuleScope scope = rule.scope();
+    return rules()
+        .filter(other -> !other.id().equals(rule.id()) && scope.sharesOutput(other.scope()));
+  }
+
+  RuleAction action(StoredRule rule, Caller owner) {
+    return rule.job()
+        .map(job -> new EachAction(this, rule.scope(), owner, job))
+        .<RuleAction>map(each -> rule.summaryName().isPresent() ? new SummaryAction(each) : each)
+        .orElseGet(() ->
+            new AnalysisAction(
+                this,
+                rule,
+                rule.scope(),
+                owner,
+                BuiltIn.orJson(rule.definition().template().orElseThrow())));
+  }
+
+  List<Long> bucketIds(RuleDefinition rule) {
+    return Stream.of(rule.bucket(), rule.outputBucket())
+        .map(name -> catalog.query(new CatalogQuery.GetBucket(name)).id())
+        .toList();
+  }
+
+  /// Returns the caller that a rule currently acts as.
+  ///
+  /// @throws MillraceException of kind `USER` if the rule must not run
+  Caller owner(StoredRule rule) {
+    Caller owner = account(rule);
+
+    if (!bucketIds(rule.definition()).equals(rule.bucketIds())) {
+      throw denied(
+          "bucket: it was deleted and recreated: run 'millrace rules resume %s' if the rule is meant for the new one"
+              .formatted(rule.name()));
+    }
+    requireUsable(owner, rule.definition());
+    return owner;
+  }
+
+  /// Returns a rule's owner, without checking the owner's permissions.
+  Caller account(StoredRule rule) {
+    return accounts
+        .apply(rule.owner().id())
+        .orElseThrow(() ->
+            denied(
+                "owner %s: the account is disabled or removed: an administrator can transfer the rule with 'millrace rules edit %s --owner NAME'"
+                    .formatted(rule.owner().name(), rule.name())));
+  }
+
+  /// Fails unless the owner has the permissions that the rule needs, and the bucket is versioned if
+  /// the rule requires that.
+  void requireUsable(Caller owner, RuleDefinition rule) {
+    RuleScope scope = RuleScope.of(rule);
+    RuleOptions options = rule.options().orElse(RuleOptions.USUAL);
+    require(owner, Right.READ, scope.input());
+    require(owner, Right.READ, scope.output());
+    require(owner, Right.WRITE, scope.output());
+    if (options.prune()) {
+      require(owner, Right.DELETE, scope.output());
+    }
+    if (options.eachVersion()
+        && catalog.query(new CatalogQuery.GetBucket(rule.bucket())).settings().replaces()) {
+      throw MillraceException.invalid(
+          "bucket '%s': it is unversioned, so the rule can't write an output per version: enable versioning"
+              .formatted(rule.bucket()));
+    }
+  }
+
+  private void require(Caller owner, Right right, KeyScope folder) {
+    if (!guard.may(owner, right, folder.bucket(), folder.path())) {
+      throw denied(
+          "%s: %s doesn't have permission to %s there: ask an administrator"
+              .formatted(
+                  Text.printable(folder.toString()),
+                  owner.name(),
+                  right.name().toLowerCase(Locale.ROOT)));
+    }
+  }
+
+  private static MillraceException denied(String message) {
+    return new MillraceException(ErrorCode.ACCESS_DENIED, message);
+  }
+}

@@ -1,0 +1,197 @@
+package dev.millrace.rules;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
+import dev.millrace.model.JobId;
+import dev.millrace.records.Kind;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// A rule's progress. It is stored under the rule's id, and replaced by every commit of
+/// [RuleLedger].
+///
+/// @param writer identifies the ledger instance that wrote this record
+/// @param counts the number of files in each state, by state name
+/// @param outcomes a counter that increases whenever a file enters or leaves the done or failed
+///   state
+/// @param jobs the jobs that have files assigned. Each is stored here before it is submitted
+/// @param scanAfter the key after which the scan of the input folder continues; empty if no scan is
+///   due
+/// @param problem why the rule couldn't work in its last step
+/// @param quietMillis the earliest end of a quiet time that a file is waiting for
+/// @param leavesResults whether the rule has skipped an analysis result
+/// @param software the value of [RuleAction#software] at the start of the last scan
+/// @param programDigest the version of the built-in program that the rule last saw
+/// @param recomputing present while outputs from an earlier program version may remain
+/// @param errorInfo the code and details of `problem`, from feature format 13 on
+record RuleProgress(
+    String writer,
+    Map<String, Long> counts,
+    long outcomes,
+    List<Batch> jobs,
+    Optional<String> scanAfter,
+    Optional<String> problem,
+    Optional<Long> quietMillis,
+    boolean leavesResults,
+    Optional<String> software,
+    Optional<String> programDigest,
+    Optional<Recomputation.Cursor> recomputing,
+    Optional<ErrorInfo> errorInfo) {
+  static final Kind<RuleProgress> KIND =
+      new Kind<>("rule-progress", RuleProgress.class, Kind.Access.NONE);
+
+  static final RuleProgress NEW =
+      new RuleProgress(
+          "",
+          Map.of(),
+          0,
+          List.of(),
+          Optional.of(""),
+          Optional.empty(),
+          Optional.empty(),
+          false,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
+
+  /// The problem of a rule that waits for a node.
+  static final ErrorMessage OUTAGE =
+      ErrorMessage.of(
+              ErrorCode.UNAVAILABLE,
+              "a node is not responding, so the rule will retry: see 'millrace health'")
+          .with(ErrorInfo.REASON, "outage");
+
+  /// The key in `counts` for incomplete files that are waiting for quota, from format 11 on.
+  private static final String NO_ROOM = "NO_ROOM";
+
+  record Batch(JobId job, boolean submitted) {}
+
+  /// Whether a problem is [#OUTAGE]. The records of earlier releases have only its text.
+  static boolean isOutage(ErrorMessage problem) {
+    return problem.info().isPresent()
+        ? problem.info().equals(OUTAGE.info())
+        : problem.text().equals(OUTAGE.text());
+  }
+
+  Optional<ErrorMessage> error() {
+    return problem.map(text -> new ErrorMessage(text, errorInfo));
+  }
+
+  long count(TrackedFile.State state) {
+    return counts.getOrDefault(state.name(), 0L);
+  }
+
+  boolean busy() {
+    return scanAfter.isPresent() || !jobs.isEmpty() || count(TrackedFile.State.QUEUED) > 0;
+  }
+
+  boolean lacksRoom() {
+    return counts.getOrDefault(NO_ROOM, 0L) > 0;
+  }
+
+  RuleProgress plus(TrackedFile file, int files) {
+    TrackedFile.State state = file.state();
+    Map<String, Long> next = new TreeMap<>(counts);
+    next.merge(state.name(), (long) files, Long::sum);
+    if (file.lacksRoom()) {
+      next.merge(NO_ROOM, (long) files, Long::sum);
+    }
+    boolean outcome = state == TrackedFile.State.DONE || state == TrackedFile.State.FAILED;
+    return edit(it -> {
+      it.counts = next;
+      it.outcomes = outcomes + (outcome ? 1 : 0);
+    });
+  }
+
+  RuleProgress with(Batch batch) {
+    List<Batch> next = Stream.concat(without(batch.job()).jobs.stream(), Stream.of(batch)).toList();
+    return edit(it -> it.jobs = next);
+  }
+
+  RuleProgress without(JobId job) {
+    List<Batch> next = jobs.stream().filter(batch -> !batch.job().equals(job)).toList();
+    return edit(it -> it.jobs = next);
+  }
+
+  RuleProgress withCohortDue() {
+    return edit(it -> it.outcomes = outcomes + 1);
+  }
+
+  RuleProgress rescanning() {
+    return withScan(Optional.of(""));
+  }
+
+  RuleProgress withScan(Optional<String> after) {
+    return edit(it -> it.scanAfter = after);
+  }
+
+  RuleProgress withProblem(Optional<ErrorMessage> other) {
+    return edit(it -> {
+      it.problem = other.map(ErrorMessage::text);
+      it.errorInfo = other.flatMap(ErrorMessage::info);
+    });
+  }
+
+  RuleProgress withQuiet(Optional<Long> millis) {
+    return edit(it -> it.quietMillis = millis);
+  }
+
+  RuleProgress leavingResults(boolean leaves) {
+    return edit(it -> it.leavesResults = leaves);
+  }
+
+  RuleProgress withSoftware(Optional<String> versions) {
+    return edit(it -> it.software = versions);
+  }
+
+  RuleProgress withProgramDigest(Optional<String> digest) {
+    return edit(it -> it.programDigest = digest);
+  }
+
+  RuleProgress withRecomputing(Optional<Recomputation.Cursor> cursor) {
+    return edit(it -> it.recomputing = cursor);
+  }
+
+  RuleProgress writtenBy(String other) {
+    return edit(it -> it.writer = other);
+  }
+
+  private RuleProgress edit(Consumer<Builder> change) {
+    var it = new Builder();
+    change.accept(it);
+    return new RuleProgress(
+        it.writer,
+        it.counts,
+        it.outcomes,
+        it.jobs,
+        it.scanAfter,
+        it.problem,
+        it.quietMillis,
+        it.leavesResults,
+        it.software,
+        it.programDigest,
+        it.recomputing,
+        it.errorInfo);
+  }
+
+  private final class Builder {
+    String writer = writer();
+    Map<String, Long> counts = counts();
+    long outcomes = outcomes();
+    List<Batch> jobs = jobs();
+    Optional<String> scanAfter = scanAfter();
+    Optional<String> problem = problem();
+    Optional<Long> quietMillis = quietMillis();
+    boolean leavesResults = leavesResults();
+    Optional<String> software = software();
+    Optional<String> programDigest = programDigest();
+    Optional<Recomputation.Cursor> recomputing = recomputing();
+    Optional<ErrorInfo> errorInfo = errorInfo();
+  }
+}

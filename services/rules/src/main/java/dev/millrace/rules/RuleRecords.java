@@ -1,0 +1,186 @@
+package dev.millrace.rules;
+
+import dev.millrace.base.IdSource;
+import dev.millrace.base.Limits;
+import dev.millrace.base.Text;
+import dev.millrace.client.operation.RuleOperations;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.SourceRecords;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Access to the stored rules for alerts, retention and erasures. Thread-safe.
+public record RuleRecords(Records records) {
+  /// This many failed files of a rule get an alert of their own.
+  private static final int NAMED_FAILURES = 5;
+
+  public static List<Kind<?>> kinds() {
+    return List.of(
+        StoredRule.KIND,
+        RuleProgress.KIND,
+        RuleLedger.FILES,
+        RuleLedger.BY_STATE,
+        RuleLedger.BY_COMPANION,
+        RuleAdmin.ADDITION,
+        CohortWriter.KIND);
+  }
+
+  /// A rule that was blocked in its last step. A rule that is only waiting for a node doesn't
+  /// count.
+  ///
+  /// @param outcomes a counter that increases as the rule processes files
+  public record BlockedRule(
+      String name, String owner, KeyScope input, KeyScope output, String reason, long outcomes) {}
+
+  public List<Problem> problems() {
+    return blocked().stream().map(rule -> problem(rule.name, rule.reason)).toList();
+  }
+
+  public List<BlockedRule> blocked() {
+    Map<String, RuleProgress> byRule =
+        records.stream(RuleProgress.KIND, "")
+            .filter(
+                row -> row.value().error().filter(why -> !RuleProgress.isOutage(why)).isPresent())
+            .collect(Collectors.toMap(Row::key, Row::value));
+    return byRule.isEmpty()
+        ? List.of()
+        : rules()
+            .filter(rule -> !rule.paused())
+            .flatMap(rule ->
+                Stream.ofNullable(byRule.get(rule.id()))
+                    .map(it ->
+                        new BlockedRule(
+                            rule.name(),
+                            rule.owner().name(),
+                            rule.scope().input(),
+                            rule.scope().output(),
+                            it.problem().orElseThrow(),
+                            it.outcomes())))
+            .toList();
+  }
+
+  private static Problem problem(String rule, String why) {
+    return new Problem(
+        "rule " + rule + " is blocked: " + Text.printable(why, Limits.KEY_BYTES),
+        "fix the cause, and the rule will continue automatically while a node is running. To pause it instead, run 'millrace rules pause %s'"
+            .formatted(rule),
+        false);
+  }
+
+  /// Returns how much detail about its findings the named rule sends to alert recipients.
+  public Optional<RuleOperations.FindingDetail> findings(String name) {
+    return records.get(StoredRule.KIND, name).flatMap(row -> row.value().options().findings());
+  }
+
+  /// Returns the active alerts, by key. They omit a file's error message, which may quote its
+  /// content.
+  public Map<String, String> alerts() {
+    Map<String, String> alerts = new TreeMap<>();
+    rules()
+        .forEach(rule ->
+            records
+                .get(RuleProgress.KIND, rule.id())
+                .ifPresent(row -> addAlerts(rule, row.value(), alerts)));
+    return alerts;
+  }
+
+  private void addAlerts(StoredRule rule, RuleProgress progress, Map<String, String> alerts) {
+    String key = "rule/" + rule.name();
+    String see = ": see 'millrace rules show " + rule.name() + "'";
+    Optional<String> problem =
+        progress
+            .problem()
+            .or(() ->
+                records
+                    .get(CohortWriter.KIND, rule.id())
+                    .flatMap(row -> row.value().failure())
+                    .map(why ->
+                        rule.summaryName()
+                            .map(name -> name + " is out of date" + see)
+                            .orElse(why)));
+    if (problem.isPresent() && !rule.paused()) {
+      alerts.put(
+          key, "rule " + rule.name() + ": " + Text.printable(problem.get(), Limits.KEY_BYTES));
+    }
+    // A rule that sends only links does not name its recordings here either.
+    boolean named =
+        !rule.options().findings().equals(Optional.of(RuleOperations.FindingDetail.LINK));
+    String prefix = RuleLedger.statePrefix(rule.id(), TrackedFile.State.FAILED);
+    for (Row<TrackedFile> row :
+        records.list(RuleLedger.BY_STATE, prefix, Optional.empty(), NAMED_FAILURES).entries()) {
+      ObjectKey file = row.value().input();
+      alerts.put(
+          key + "/" + Sha256.of(file.utf8()),
+          "rule %s has failed for %s%s"
+              .formatted(
+                  rule.name(),
+                  named
+                      ? Text.printable(rule.definition().bucket() + "/" + file, Limits.KEY_BYTES)
+                      : "a file",
+                  see));
+    }
+    if (progress.count(TrackedFile.State.FAILED) > NAMED_FAILURES) {
+      alerts.put(
+          key + "/more",
+          "rule " + rule.name() + " has failed for more than " + NAMED_FAILURES + " files" + see);
+    }
+  }
+
+  /// Returns the files that are shipped with rules' commands, which must not expire.
+  public Stream<VersionId> shippedFiles() {
+    return rules()
+        .flatMap(rule -> rule.job().stream())
+        .flatMap(job -> SourceRecords.furtherFiles(job.program()).stream())
+        .flatMap(ref -> ref.version().stream());
+  }
+
+  /// Deletes the rules' records about erased files.
+  public void forget(BucketName bucket, Predicate<ObjectKey> erased, IdSource ids) {
+    for (StoredRule rule : rules().filter(it -> it.buckets().contains(bucket)).toList()) {
+      Records.retry(() -> {
+        var ledger = new RuleLedger(records, rule, ids);
+        // An erased recording that had left the rule has a row in the summary, but no ledger
+        // record.
+        RuleProgress progress =
+            ledger
+                .progress()
+                .withCohortDue()
+                .withRecomputing(
+                    ledger.progress().recomputing().map(_ -> Recomputation.Cursor.START));
+        // This commit aborts any step in progress. The scan position is reset because it is a file
+        // name too.
+        ledger.commit(progress.scanAfter().isPresent() ? progress.rescanning() : progress);
+        if (!rule.definition().bucket().equals(bucket)) {
+          return;
+        }
+        ledger.apply(
+            ledger
+                .filesAfter("")
+                .filter(file ->
+                    erased.test(file.input()) || file.companions().stream().anyMatch(erased))
+                .map(file ->
+                    new RuleLedger.Transition(
+                        Optional.of(file),
+                        erased.test(file.input()) ? Optional.empty() : Optional.of(file.changed())))
+                .toList());
+      });
+    }
+  }
+
+  private Stream<StoredRule> rules() {
+    return records.stream(StoredRule.KIND, "").map(Row::value);
+  }
+}

@@ -1,0 +1,147 @@
+package dev.millrace.rules;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorMessage;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
+import dev.millrace.net.Registration;
+import dev.millrace.net.duty.Duties;
+import dev.millrace.net.duty.Duty;
+import dev.millrace.net.duty.DutyRun;
+import dev.millrace.records.Row;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs all rules in the background. It keeps no state that another process would need in order to
+/// take over. Thread-safe. See decision 119.
+public final class RuleRunner {
+  private static final Logger LOG = LoggerFactory.getLogger(RuleRunner.class);
+
+  private final RuleParts parts;
+  private final Duties duties;
+
+  /// Rules that share an output folder take turns, so that each sees the jobs of the others.
+  private final Object sharedFolders = new Object();
+
+  public RuleRunner(RuleParts parts, Duties duties) {
+    this.parts = parts;
+    this.duties = duties;
+  }
+
+  /// Runs the rules until the returned registration is closed. Each rule has its own thread, so
+  /// none can delay another.
+  public Registration start() {
+    return duties.startEach(
+        Duty.RULES,
+        () -> {
+          Map<String, Runnable> steps = new HashMap<>();
+          parts.records().all(StoredRule.KIND, "").forEach(row -> steps.putAll(steps(row.value())));
+          if (steps.isEmpty()) {
+            DutyRun.idleUntilCatalogChanges();
+          }
+          return steps;
+        });
+  }
+
+  /// Runs one step of a rule, unless this process is already running one.
+  void advance(StoredRule rule) {
+    steps(rule).forEach((subject, step) -> duties.runOnce(Duty.RULES, subject, step));
+  }
+
+  private Map<String, Runnable> steps(StoredRule rule) {
+    Map<String, Runnable> steps = new LinkedHashMap<>();
+    steps.put("rule " + rule.name(), () -> unlessWaiting(rule, () -> step(rule)));
+    if (!rule.paused() && rule.summarizes()) {
+      steps.put(
+          "cohort of rule " + rule.name(),
+          () -> unlessWaiting(rule, new CohortWriter(parts, rule)::run));
+    }
+    return steps;
+  }
+
+  /// Runs a step unless an erasure or a move is in progress. During an erasure, a job would create
+  /// new results from the data being erased. During a move, only some of the files are in place.
+  private void unlessWaiting(StoredRule rule, Runnable step) {
+    if (parts.erasing().getAsBoolean() || parts.isMoving(rule)) {
+      DutyRun.skipped();
+    } else {
+      step.run();
+    }
+  }
+
+  private void step(StoredRule rule) {
+    RuleLedger ledger = parts.ledger(rule);
+    // A later change to the rule makes the ledger's commits fail. This check detects an earlier
+    // change.
+    if (!parts
+        .records()
+        .get(StoredRule.KIND, rule.name())
+        .map(Row::value)
+        .equals(Optional.of(rule))) {
+      return;
+    }
+    Optional<ErrorMessage> problem;
+    try {
+      problem = work(rule, ledger);
+    } catch (MillraceException e) {
+      if (e.code() == ErrorCode.PRECONDITION_FAILED
+          || e.code() == ErrorCode.INTERRUPTED
+          || e.code() == ErrorCode.BUSY) {
+        throw e;
+      }
+      if (e.code().isOutage()) {
+        DutyRun.failed(e);
+      }
+      problem =
+          Optional.of(
+              e.code().kind() == ErrorCode.Kind.RETRYABLE
+                  ? RuleProgress.OUTAGE
+                  : ErrorMessage.of(e));
+    } catch (RuntimeException e) {
+      problem =
+          Optional.of(
+              ErrorMessage.of(
+                  ErrorCode.BUG,
+                  "rule: an internal error: this is a bug, please report it with the node's log"));
+      if (!hasProblem(ledger, problem)) {
+        LOG.error("event=rule-failed rule={}", rule.name(), e);
+      }
+    }
+    if (!hasProblem(ledger, problem)) {
+      ledger.commit(ledger.progress().withProblem(problem.map(parts.records()::storable)));
+      LOG.info("event=rule-changed rule={} blocked={}", rule.name(), problem.isPresent());
+    }
+  }
+
+  private static boolean hasProblem(RuleLedger ledger, Optional<ErrorMessage> problem) {
+    return problem.map(ErrorMessage::text).equals(ledger.progress().problem());
+  }
+
+  /// Does the work of one step, and returns the quota error that blocks the rule, if there is one.
+  private Optional<ErrorMessage> work(StoredRule rule, RuleLedger ledger) {
+    Caller owner = parts.owner(rule);
+    RuleAction action = parts.action(rule, owner);
+    var outputs = new Outputs(parts, rule, ledger, action);
+    var dispatcher = new Dispatcher(parts, rule, ledger, action, outputs, owner);
+    var recomputation = new Recomputation(parts, rule, ledger, action);
+    recomputation.begin();
+    new Intake(parts, rule, ledger, action, outputs, owner).run();
+    dispatcher.collect();
+    if (rule.paused()) {
+      return Optional.empty();
+    }
+    recomputation.advance();
+    if (ledger.progress().busy() && !outputs.neighbours().isEmpty()) {
+      synchronized (sharedFolders) {
+        dispatcher.dispatch();
+      }
+    } else {
+      dispatcher.dispatch();
+    }
+    return dispatcher.resumeRefused();
+  }
+}

@@ -1,0 +1,119 @@
+package dev.millrace.rules;
+
+import dev.millrace.client.operation.RuleOperations.RuleDefinition;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.DeltaNames;
+import dev.millrace.model.KeyFilter;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.KeySelection;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.TemporaryNames;
+import dev.millrace.model.catalog.FeedEntry;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Which files a rule reads, and where it writes. Pure.
+record RuleScope(BucketName bucket, KeySelection selection, KeyScope output) {
+  static RuleScope of(RuleDefinition rule) {
+    return new RuleScope(
+        rule.bucket(),
+        KeySelection.matching(
+            rule.path(), KeySelection.Reach.OBJECT, KeyFilter.of(rule.include(), rule.exclude())),
+        new KeyScope(rule.outputBucket(), rule.outputFolder()));
+  }
+
+  /// Returns the folder that contains all inputs.
+  KeyScope input() {
+    return new KeyScope(
+        bucket, selection.prefix().substring(0, selection.prefix().lastIndexOf('/') + 1));
+  }
+
+  /// The path of a key below [#input].
+  String path(ObjectKey key) {
+    return selection.path(key.value());
+  }
+
+  ObjectRef current(ObjectKey key) {
+    return ObjectRef.current(bucket, key);
+  }
+
+  boolean selects(KeyScope file) {
+    return bucket.equals(file.bucket()) && selects(new ObjectKey(file.path()));
+  }
+
+  boolean selects(ObjectKey key) {
+    return !key.value().endsWith("/")
+        && selection.selects(key.value())
+        && !TemporaryNames.occurIn(path(key));
+  }
+
+  /// Whether a change in a bucket is in the folder of the inputs.
+  boolean changesInput(BucketName changed, FeedEntry entry) {
+    return input().covers(KeyScope.of(changed, entry.key()));
+  }
+
+  /// Returns whether a change is a commit or checkpoint of a Delta table that is inside the input
+  /// folder or contains it.
+  boolean commitsToInput(BucketName changed, FeedEntry entry) {
+    return bucket.equals(changed)
+        && !entry.type().deletes()
+        && DeltaNames.tableOfLogFile(entry.key().value())
+            .filter(root -> changesInput(changed, entry) || input().path().startsWith(root))
+            .isPresent();
+  }
+
+  boolean changesOutput(BucketName changed, FeedEntry entry) {
+    return output.covers(KeyScope.of(changed, entry.key()));
+  }
+
+  /// Whether files of two rules could have the same name.
+  boolean sharesOutput(RuleScope other) {
+    return output.covers(other.output) || other.output.covers(output);
+  }
+
+  /// Whether a file in a folder could be an input.
+  boolean mayRead(KeyScope folder) {
+    return folder.covers(input())
+        || (bucket.equals(folder.bucket())
+            && folder.path().startsWith(selection.prefix())
+            && !selection.withinFolder());
+  }
+
+  /// Whether two rules are likely to write files of the same names. Programs may share an output
+  /// folder when they take different files of one input folder.
+  static boolean collide(RuleDefinition one, RuleDefinition other) {
+    boolean dividedInputs =
+        one.job().isPresent()
+            && of(one).input().equals(of(other).input())
+            && !(one.path().equals(other.path())
+                && one.include().equals(other.include())
+                && one.exclude().equals(other.exclude()));
+    return of(one).output().equals(of(other).output())
+        && one.job().isPresent() == other.job().isPresent()
+        && !dividedInputs
+        && Stream.of(one, other).allMatch(rule -> StoredRule.summaryName(rule).isEmpty());
+  }
+
+  /// Finds a chain of rules through which `added` would read its own outputs. Returns their names,
+  /// starting and ending with that of `added`.
+  static Optional<List<String>> cycle(RuleDefinition added, List<RuleDefinition> others) {
+    return pathTo(added, added, others, new HashSet<>());
+  }
+
+  private static Optional<List<String>> pathTo(
+      RuleDefinition goal, RuleDefinition from, List<RuleDefinition> others, Set<String> seen) {
+    KeyScope written = of(from).output();
+    if (of(goal).mayRead(written)) {
+      return Optional.of(List.of(from.name(), goal.name()));
+    }
+    return others.stream()
+        .filter(next -> of(next).mayRead(written) && seen.add(next.name()))
+        .flatMap(next -> pathTo(goal, next, others, seen).stream())
+        .findFirst()
+        .map(rest -> Stream.concat(Stream.of(from.name()), rest.stream()).toList());
+  }
+}

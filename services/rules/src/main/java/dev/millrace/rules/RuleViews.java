@@ -1,0 +1,167 @@
+package dev.millrace.rules;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.RuleOperations.OtherRule;
+import dev.millrace.client.operation.RuleOperations.RuleDetails;
+import dev.millrace.client.operation.RuleOperations.RuleInput;
+import dev.millrace.client.operation.RuleOperations.RuleState;
+import dev.millrace.client.operation.RuleOperations.RuleStatus;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Program;
+import dev.millrace.model.catalog.FeedEntry;
+import dev.millrace.net.StorePause;
+import dev.millrace.records.Row;
+import dev.millrace.records.feed.Feed;
+import dev.millrace.rules.TrackedFile.State;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// Builds the status and details of rules for display to users. Thread-safe.
+record RuleViews(RuleParts parts) {
+  RuleStatus status(StoredRule rule) {
+    // Read the feed before the progress, so that every change shows up in at least one of them.
+    boolean behind = rule.buckets().stream().anyMatch(bucket -> isBehind(rule, bucket));
+    Feed.Batch unread = unread(rule, rule.definition().bucket());
+    RuleLedger ledger = parts.ledger(rule);
+    RuleProgress progress = ledger.progress();
+    var cohort = new CohortWriter(parts, rule);
+    RuleScope scope = rule.scope();
+    Optional<ErrorMessage> problem = progress.error().or(() -> cohort.refusal(progress));
+    Predicate<ObjectKey> taken = scope::selects;
+    try {
+      RuleAction action = parts.action(rule, parts.owner(rule));
+      taken = action::takes;
+      behind |= !action.software().equals(progress.software());
+      behind |= new Recomputation(parts, rule, ledger, action).isPending();
+    } catch (MillraceException e) {
+      if (e.code().kind() != ErrorCode.Kind.USER) {
+        throw e;
+      }
+      problem = Optional.of(ErrorMessage.of(e));
+    }
+    long arrived = unread.entries().stream().map(FeedEntry::key).filter(taken).distinct().count();
+    if (StorePause.isOn(parts.catalog())) {
+      problem =
+          Optional.of(
+              ErrorMessage.of(
+                      ErrorCode.PRECONDITION_FAILED,
+                      "store: it was restored from a backup, and is paused: run 'millrace backup resume'")
+                  .with(ErrorInfo.REASON, "store-paused"));
+    }
+    Optional<Long> quiet =
+        progress.count(State.INCOMPLETE) > 0 ? progress.quietMillis() : Optional.empty();
+    boolean moving = parts.isMoving(rule);
+    boolean working =
+        moving
+            || progress.busy()
+            || progress.lacksRoom()
+            || quiet.filter(end -> end <= parts.clock().currentMillis()).isPresent()
+            || cohort.isDue(progress)
+            || behind
+            || arrived > 0;
+    Optional<ErrorMessage> shown = problem.or(() -> cohort.written().error());
+    return new RuleStatus(
+        rule.name(),
+        rule.owner().name(),
+        "mr://" + scope.bucket() + "/" + scope.selection(),
+        "mr://" + scope.output(),
+        rule.job().map(job -> describe(job.program())).orElse("analyse"),
+        state(rule, problem, working),
+        arrived + progress.count(State.QUEUED) + progress.count(State.INCOMPLETE),
+        progress.count(State.RUNNING) + progress.count(State.OUTDATED),
+        progress.count(State.DONE),
+        progress.count(State.FAILED),
+        shown.map(ErrorMessage::text),
+        note(progress, moving),
+        quiet,
+        shown.flatMap(ErrorMessage::info));
+  }
+
+  private static Optional<String> note(RuleProgress progress, boolean moving) {
+    if (progress.recomputing().isPresent()) {
+      return Optional.of("it is recomputing the results of an earlier version of Millrace");
+    }
+    if (progress.leavesResults()) {
+      return Optional.of(
+          "it skips analysis results in its folder unless its pattern explicitly selects them");
+    }
+    return moving
+        ? Optional.of("it is waiting for a move in its folders to finish")
+        : Optional.empty();
+  }
+
+  /// Returns the view for users who don't manage the rule. It omits the command, which may contain
+  /// a secret.
+  OtherRule summary(StoredRule rule) {
+    RuleStatus status = status(rule);
+    return new OtherRule(
+        status.name(), status.owner(), status.input(), status.output(), status.state());
+  }
+
+  private Feed.Batch unread(StoredRule rule, BucketName bucket) {
+    Feed feed = parts.feed(bucket);
+    return feed.read(
+        feed.cursor(rule.subscriber()).map(Row::value).orElse(0L), Limits.PAGE_ENTRIES);
+  }
+
+  private boolean isBehind(StoredRule rule, BucketName bucket) {
+    Feed.Batch unread = unread(rule, bucket);
+    RuleScope scope = rule.scope();
+    return unread.missed() > 0
+        || unread.end() < parts.feed(bucket).head()
+        || unread.entries().stream()
+            .anyMatch(it ->
+                scope.changesInput(bucket, it)
+                    || scope.commitsToInput(bucket, it)
+                    || scope.changesOutput(bucket, it));
+  }
+
+  private static RuleState state(StoredRule rule, Optional<ErrorMessage> problem, boolean working) {
+    if (rule.paused()) {
+      return RuleState.PAUSED;
+    }
+    if (problem.isPresent()) {
+      return RuleProgress.isOutage(problem.get()) ? RuleState.WORKING : RuleState.BLOCKED;
+    }
+    return working ? RuleState.WORKING : RuleState.IDLE;
+  }
+
+  static String describe(Program program) {
+    return switch (program) {
+      case Program.Instruction named ->
+          (named.name() + " " + String.join(" ", named.arguments())).strip();
+      case Program.Executable command -> command.command();
+    };
+  }
+
+  /// Returns a rule's details. File names are omitted if the caller may no longer read the input
+  /// folder.
+  RuleDetails details(Caller caller, StoredRule rule) {
+    RuleLedger ledger = parts.ledger(rule);
+    KeyScope input = rule.scope().input();
+    boolean named = parts.guard().may(caller, Right.READ, input.bucket(), input.path());
+    return new RuleDetails(
+        status(rule),
+        rule.definition(),
+        named ? inputs(ledger, State.FAILED) : List.of(),
+        named ? inputs(ledger, State.INCOMPLETE) : List.of(),
+        ledger.progress().jobs().stream().map(RuleProgress.Batch::job).toList());
+  }
+
+  private static List<RuleInput> inputs(RuleLedger ledger, State state) {
+    return ledger
+        .files(state)
+        .limit(Limits.PAGE_ENTRIES)
+        .map(file -> new RuleInput(file.input(), file.reason(), file.job(), file.errorInfo()))
+        .toList();
+  }
+}

@@ -1,0 +1,227 @@
+package dev.millrace.rules;
+
+import static dev.millrace.base.MillraceException.invalid;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.Jobs;
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.model.DeltaNames;
+import dev.millrace.model.InputQuery;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.JobState;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Overwrite;
+import dev.millrace.model.Program;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.quota.Quota;
+import dev.millrace.records.DeltaTables;
+import dev.millrace.records.Row;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// The rule action that runs one query over all of a rule's files. Individual files have no job or
+/// output. A file is done as soon as the rule has seen it, and [CohortWriter] calls [#write] after
+/// each change.
+///
+/// @param each the action that would run the same query on each file
+record SummaryAction(EachAction each) implements RuleAction {
+  /// One more than a query accepts, so that the job rejects a list that is too long.
+  private static final int MAX_FILES = 10_001;
+
+  private static final Duration POLL = Duration.ofSeconds(1);
+
+  @Override
+  public int mostFiles() {
+    return each.mostFiles();
+  }
+
+  @Override
+  public int mostJobs() {
+    return each.mostJobs();
+  }
+
+  @Override
+  public boolean takes(ObjectKey key) {
+    return each.scope().selects(key);
+  }
+
+  @Override
+  public boolean hasSets() {
+    return false;
+  }
+
+  @Override
+  public String outputName(ObjectKey key) {
+    return "";
+  }
+
+  @Override
+  public boolean writesFolders() {
+    return false;
+  }
+
+  @Override
+  public boolean mayWrite(String path) {
+    return false;
+  }
+
+  @Override
+  public Program program(TrackedFile file) {
+    return each.program(file);
+  }
+
+  @Override
+  public void check() {
+    each.check();
+  }
+
+  @Override
+  public Optional<String> software() {
+    return each.software();
+  }
+
+  @Override
+  public TrackedFile plan(TrackedFile file, StoredVersion current) {
+    return file.planned(List.of(), "").done();
+  }
+
+  /// Does nothing. An unsubmitted job can only be left over from the rule's previous program, and
+  /// its files are requeued when the job isn't found.
+  @Override
+  public void submit(JobId id, List<TrackedFile> files) {}
+
+  @Override
+  public Map<ObjectKey, ErrorMessage> failures(JobInfo job, List<TrackedFile> files) {
+    return Map.of();
+  }
+
+  /// Computes the summary, unless the stored one was computed from the same versions.
+  ///
+  /// @throws MillraceException of a retryable kind if the rule or its files have changed
+  void write(StoredRule rule, RuleLedger ledger) {
+    RuleScope scope = each.scope();
+    ObjectRef output =
+        ObjectRef.current(
+            scope.output().bucket(),
+            new ObjectKey(scope.output().path() + rule.summaryName().orElseThrow()));
+    Optional<StoredVersion> present = each.parts().versions().find(output);
+    Optional<JobSpec> made =
+        present.flatMap(it -> it.stored().producer()).flatMap(each.parts().versions()::computedBy);
+    if (present.isPresent()
+        && made.flatMap(spec -> InputQuery.of(spec.program()))
+            .filter(InputQuery::summary)
+            .isEmpty()) {
+      throw invalid("the folder has another file of this name: rename it, and retry the rule");
+    }
+    if (ledger.progress().count(TrackedFile.State.FAILED) > 0) {
+      throw invalid("a file has failed: fix the cause, and retry the rule");
+    }
+    List<ObjectRef> files =
+        ledger
+            .filesAfter("")
+            .limit(MAX_FILES)
+            .map(file -> new ObjectRef(scope.bucket(), file.input(), file.version()))
+            .toList();
+    List<ObjectRef> inputs = files.size() < MAX_FILES ? withoutRemoved(files) : files;
+    if (inputs.isEmpty() && present.isPresent()) {
+      throw invalid("the rule has no files left: delete the summary, or store a file");
+    }
+    Program program = each.pattern().program();
+    boolean outdated =
+        new ProgramVersions(each.parts())
+            .isOutdated(rule, present.flatMap(it -> it.stored().producer()));
+    if (!inputs.isEmpty()
+        && made.filter(
+                it -> it.program().equals(program) && it.inputs().equals(inputs) && !outdated)
+            .isEmpty()) {
+      run(
+          rule,
+          new JobRequest(
+              program,
+              inputs,
+              inputs.stream().map(it -> "mr://" + it.bucket() + "/" + it.key()).toList(),
+              Optional.of(output.bucket()),
+              Optional.of(output.key()),
+              each.options(),
+              JobRequest.Reuse.ALLOWED,
+              List.of()));
+    }
+  }
+
+  /// Drops the files that their Delta table has removed, for tables whose log isn't among the
+  /// inputs. The query applies the other logs itself.
+  private List<ObjectRef> withoutRemoved(List<ObjectRef> files) {
+    List<String> keys = files.stream().map(file -> file.key().value()).toList();
+    Set<String> withLogs =
+        keys.stream()
+            .flatMap(key -> DeltaNames.tableOfLogFile(key).stream())
+            .collect(Collectors.toSet());
+    DeltaTables tables = each.parts().deltaTables(each.scope().bucket());
+    Map<String, DeltaTables.State> states =
+        tables.states(
+            keys.stream()
+                .filter(key -> Collections.disjoint(withLogs, DeltaNames.enclosingFolders(key)))
+                .toList());
+    return files.stream()
+        .filter(file -> {
+          String key = file.key().value();
+          DeltaTables.State state = states.getOrDefault(key, DeltaTables.State.LIVE);
+          return switch (state) {
+            case LIVE -> each.takes(file.key()) || withLogs.stream().anyMatch(key::startsWith);
+            case ABSENT -> false;
+            case PARTLY_DELETED, UNSUPPORTED, UNKNOWN, UNREADABLE ->
+                throw invalid(Text.printable(key) + ": " + state.refusal());
+          };
+        })
+        .toList();
+  }
+
+  private void run(StoredRule rule, JobRequest request) {
+    Jobs jobs = each.parts().guard().jobs(each.owner());
+    var progress = jobs.submit(request);
+    JobInfo job = progress.job();
+    while (!job.state().ended()) {
+      if (!each.parts()
+              .records()
+              .get(StoredRule.KIND, rule.name())
+              .map(Row::value)
+              .equals(Optional.of(rule))
+          || each.parts().erasing().getAsBoolean()) {
+        var _ = jobs.cancel(job.id());
+        throw new MillraceException(ErrorCode.UNAVAILABLE, "rule: it has changed: try again");
+      }
+      progress = jobs.await(job.id(), progress.revision(), POLL);
+      job = progress.job();
+    }
+    if (job.state() != JobState.SUCCEEDED) {
+      ObjectRef output = ObjectRef.current(job.spec().outputBucket(), job.spec().outputKey());
+      long cutoff =
+          job.spec().options().overwrite().flatMap(Overwrite::cutoff).orElse(Long.MAX_VALUE);
+      if (each.parts().versions().find(output).filter(it -> it.sequence() > cutoff).isPresent()) {
+        // The next attempt will find out whether the new file is a summary or a user's own file.
+        throw new MillraceException(
+            ErrorCode.UNAVAILABLE, "rule: its summary has changed: try again");
+      }
+      // The rule must not retry a failed job automatically, except that it waits for quota to
+      // become available.
+      ErrorInfo info = job.errorInfo().orElse(ErrorInfo.of(ErrorCode.JOB_FAILED));
+      boolean overQuota = job.error().flatMap(Quota::refused).isPresent();
+      throw new MillraceException(
+              overQuota ? ErrorCode.QUOTA_EXCEEDED : ErrorCode.JOB_FAILED,
+              job.failure().orElse("its job was cancelled: retry the rule"))
+          .withDetails(info.details());
+    }
+  }
+}

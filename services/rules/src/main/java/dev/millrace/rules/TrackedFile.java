@@ -1,0 +1,242 @@
+package dev.millrace.rules;
+
+import dev.millrace.analyses.AnalysedFiles;
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
+import dev.millrace.base.Limits;
+import dev.millrace.base.Text;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.quota.Quota;
+import dev.millrace.records.DeltaTables;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// A rule's record of one input file.
+///
+/// ```
+/// an arrival ──► QUEUED ──► RUNNING ──► DONE or FAILED
+///                  │  ▲        └──► OUTDATED, by an arrival; QUEUED when its job has ended
+///                  ▼  │ a missing file arrives, the quiet time is over, or the quota has room
+///               INCOMPLETE
+/// ```
+///
+/// @param key the key that determines the output's name. With one output per version, it includes
+///   the version's timestamp
+/// @param companions the other files of its set, including missing ones
+/// @param output the path of an analysis result, relative to the rule's output folder; empty until
+///   it is known
+/// @param reason why the file is `INCOMPLETE` or `FAILED`
+/// @param setbacks how many of its jobs have failed without identifying an input as the cause
+/// @param version the version that the rule last saw, used to detect moves
+/// @param versionOf the file's real key, if each version has its own output
+/// @param producer the job that produced the output
+/// @param quietMillis the end of the quiet time that the file is waiting for
+/// @param seenMillis when `version` was stored or got this name. It distinguishes later moves from
+///   earlier ones once that version no longer exists
+/// @param errorInfo the code and details of `reason`, from feature format 13 on
+record TrackedFile(
+    ObjectKey key,
+    State state,
+    List<ObjectKey> companions,
+    String output,
+    Optional<JobId> job,
+    String reason,
+    int setbacks,
+    Optional<VersionId> version,
+    Optional<ObjectKey> versionOf,
+    Optional<JobId> producer,
+    Optional<Long> quietMillis,
+    Optional<Long> seenMillis,
+    Optional<ErrorInfo> errorInfo) {
+  private static final int REASON_CHARACTERS = 1000;
+
+  enum State {
+    QUEUED,
+    INCOMPLETE,
+    RUNNING,
+    OUTDATED,
+    DONE,
+    FAILED
+  }
+
+  static TrackedFile of(ObjectKey key) {
+    return of(key, Optional.empty(), Optional.empty());
+  }
+
+  /// Creates the record for one version of a file, with the version's timestamp added to the key.
+  /// If the key would become too long, the record stands for the current version instead.
+  static TrackedFile of(ObjectKey key, VersionId version) {
+    String suffix = AnalysedFiles.stamp(version);
+    return key.utf8().length + suffix.length() > Limits.KEY_BYTES
+        ? of(key)
+        : of(
+            new ObjectKey(KeyPaths.withSuffix(key.value(), suffix)),
+            Optional.of(version),
+            Optional.of(key));
+  }
+
+  private static TrackedFile of(
+      ObjectKey key, Optional<VersionId> version, Optional<ObjectKey> versionOf) {
+    return new TrackedFile(
+        key,
+        State.QUEUED,
+        List.of(),
+        "",
+        Optional.empty(),
+        "",
+        0,
+        version,
+        versionOf,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /// Returns this input as if the rule had never seen it.
+  TrackedFile fresh() {
+    return of(key, versionOf.flatMap(_ -> version), versionOf);
+  }
+
+  /// Returns the key under which the input file is actually stored.
+  ObjectKey input() {
+    return versionOf.orElse(key);
+  }
+
+  /// Returns the reference that a job reads.
+  ObjectRef in(BucketName bucket) {
+    return new ObjectRef(bucket, input(), versionOf.flatMap(_ -> version));
+  }
+
+  ErrorMessage error() {
+    return new ErrorMessage(reason, errorInfo);
+  }
+
+  boolean lacksRoom() {
+    return state == State.INCOMPLETE && Quota.refused(error()).isPresent();
+  }
+
+  boolean inJob() {
+    return state == State.RUNNING || state == State.OUTDATED;
+  }
+
+  /// Returns the record after a change to the file, to one of its companions or to its output.
+  TrackedFile changed() {
+    return inJob() ? to(State.OUTDATED, job, "", setbacks) : queued(0);
+  }
+
+  TrackedFile queued(int newSetbacks) {
+    return to(State.QUEUED, Optional.empty(), "", newSetbacks);
+  }
+
+  TrackedFile planned(List<ObjectKey> newCompanions, String newOutput) {
+    return edit(it -> {
+      it.companions = newCompanions;
+      it.output = newOutput;
+    });
+  }
+
+  TrackedFile seen(Optional<VersionId> newVersion, Optional<JobId> newProducer) {
+    return edit(it -> {
+      it.version = newVersion;
+      it.producer = newProducer;
+    });
+  }
+
+  TrackedFile seenAt(Optional<Long> millis) {
+    return edit(it -> it.seenMillis = millis);
+  }
+
+  TrackedFile waitingFor(ObjectKey missing) {
+    return to(
+        State.INCOMPLETE, job, "it is waiting for " + KeyPaths.name(missing.value()), setbacks);
+  }
+
+  TrackedFile waitingForLog() {
+    return to(State.INCOMPLETE, job, DeltaTables.State.UNKNOWN.refusal(), setbacks);
+  }
+
+  boolean waitsForLog() {
+    return equals(waitingForLog());
+  }
+
+  TrackedFile waitingForRoom(ErrorMessage refusal) {
+    return to(State.INCOMPLETE, job, refusal.text(), setbacks)
+        .edit(it -> it.errorInfo = refusal.info());
+  }
+
+  TrackedFile waitingUntil(long millis) {
+    return edit(it -> {
+      it.state = State.INCOMPLETE;
+      it.reason = "it may still be growing";
+      it.errorInfo = Optional.empty();
+      it.quietMillis = Optional.of(millis);
+    });
+  }
+
+  TrackedFile running(JobId id) {
+    return to(State.RUNNING, Optional.of(id), "", setbacks);
+  }
+
+  TrackedFile done() {
+    return to(State.DONE, job, "", setbacks);
+  }
+
+  TrackedFile failed(String why) {
+    return to(State.FAILED, job, Text.printable(why, REASON_CHARACTERS), setbacks);
+  }
+
+  TrackedFile failed(ErrorMessage why) {
+    return failed(why.text()).edit(it -> it.errorInfo = why.info());
+  }
+
+  private TrackedFile to(State next, Optional<JobId> nextJob, String why, int nextSetbacks) {
+    return edit(it -> {
+      it.state = next;
+      it.job = nextJob;
+      it.reason = why;
+      it.errorInfo = Optional.empty();
+      it.setbacks = nextSetbacks;
+      it.quietMillis = Optional.empty();
+    });
+  }
+
+  private TrackedFile edit(Consumer<Builder> change) {
+    var it = new Builder();
+    change.accept(it);
+    return new TrackedFile(
+        key,
+        it.state,
+        it.companions,
+        it.output,
+        it.job,
+        it.reason,
+        it.setbacks,
+        it.version,
+        versionOf,
+        it.producer,
+        it.quietMillis,
+        it.seenMillis,
+        it.errorInfo);
+  }
+
+  private final class Builder {
+    State state = state();
+    List<ObjectKey> companions = companions();
+    String output = output();
+    Optional<JobId> job = job();
+    String reason = reason();
+    int setbacks = setbacks();
+    Optional<VersionId> version = version();
+    Optional<JobId> producer = producer();
+    Optional<Long> quietMillis = quietMillis();
+    Optional<Long> seenMillis = seenMillis();
+    Optional<ErrorInfo> errorInfo = errorInfo();
+  }
+}

@@ -1,5 +1,0 @@
-/// Tests of resumable uploads.
-@NullMarked
-package dev.millrace.service.uploads;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,166 @@
+package dev.millrace.sharing;
+
+import dev.millrace.client.LinkPlan;
+import dev.millrace.client.OpenObject;
+import dev.millrace.client.PublicLinks;
+import dev.millrace.client.PublicLinks.About;
+import dev.millrace.client.PublicLinks.Entry;
+import dev.millrace.client.PublicLinks.Listing;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.ObjectInfo;
+import java.io.OutputStream;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// Serves one request to a bundle, which is a link to several files. It presents the files as one
+/// folder, and routes each path to the member link that contains it. Not thread-safe.
+final class BundleAccess implements PublicLinks.OpenLink {
+  /// The members by path within the link, such as `notes.txt` or `mouse-1/scans/`. A path that is
+  /// already taken gets a number, so no member is inside another.
+  private final NavigableMap<String, LinkAccess> members = new TreeMap<>();
+
+  /// The parent folders of the members. They list only members, whatever else is stored there.
+  private final Set<String> parents = new HashSet<>(Set.of(""));
+
+  /// An arbitrary member. All members have the same terms and usage.
+  private final LinkAccess any;
+
+  BundleAccess(List<LinkAccess> all) {
+    any = all.stream().findFirst().orElseThrow(Refusals::unknown);
+    Map<String, Integer> numbers = new HashMap<>();
+    for (LinkAccess member : all) {
+      for (String folder = KeyPaths.parent(member.about().name() + "/");
+          !folder.isEmpty();
+          folder = KeyPaths.parent(folder)) {
+        parents.add(folder);
+      }
+    }
+    for (LinkAccess member : all) {
+      String name = member.about().name() + (member.about().folder() ? "/" : "");
+      String free;
+      do {
+        free = KeyPaths.numbered(name, numbers.merge(name, 1, Integer::sum));
+      } while (parents.contains(free) || members.putIfAbsent(free, member) != null);
+    }
+  }
+
+  @Override
+  public About about() {
+    About one = any.about();
+    return new About(
+        one.sharedBy(), "Shared files", true, one.expiresMillis(), one.limit(), one.downloads());
+  }
+
+  @Override
+  public Optional<String> sharedByFullName() {
+    return any.sharedByFullName();
+  }
+
+  @Override
+  public PublicLinks.PreviewSource preview(String path) {
+    return member(path).preview(below(path));
+  }
+
+  @Override
+  public String pass() {
+    return any.pass();
+  }
+
+  @Override
+  public void requireDownloadsLeft() {
+    any.requireDownloadsLeft();
+  }
+
+  @Override
+  public Entry stat(String path) {
+    return under(top(path), member(path).stat(below(path)));
+  }
+
+  @Override
+  public Listing list(String path, Optional<String> after) {
+    if (parents.contains(path)) {
+      List<String> names =
+          working(path, after.orElse(""))
+              .map(name -> child(path, name))
+              .filter(name -> name.compareTo(after.orElse("")) > 0)
+              .distinct()
+              .limit(LinkAccess.PAGE_ENTRIES)
+              .toList();
+      return new Listing(
+          names.stream().filter(it -> it.endsWith("/")).toList(),
+          names.stream().filter(it -> !it.endsWith("/")).map(this::stat).toList(),
+          names.stream().skip(LinkAccess.PAGE_ENTRIES - 1).findFirst());
+    }
+    String top = top(path);
+    Listing inner = member(path).list(below(path), after);
+    return new Listing(
+        inner.folders().stream().map(top::concat).toList(),
+        inner.files().stream().map(it -> under(top, it)).toList(),
+        inner.next());
+  }
+
+  @Override
+  public OpenObject open(String path, Function<ObjectInfo, ByteRange> choice) {
+    return member(path).open(below(path), choice);
+  }
+
+  @Override
+  public LinkPlan plan(String path, String name, long from) {
+    return member(path).plan(below(path), name, from);
+  }
+
+  @Override
+  public void zip(String path, Consumer<Consumer<OutputStream>> sender) {
+    if (parents.contains(path)) {
+      any.zip(
+          working(path, "")
+              .map(name -> member(name).asPart(name.substring(path.length())))
+              .toList(),
+          sender);
+    } else {
+      member(path).zip(below(path), sender);
+    }
+  }
+
+  private Stream<String> working(String folder, String after) {
+    return members.tailMap(after, false).entrySet().stream()
+        .filter(it -> it.getKey().startsWith(folder) && it.getValue().works())
+        .map(Map.Entry::getKey);
+  }
+
+  private LinkAccess member(String path) {
+    return Optional.ofNullable(members.get(top(path)))
+        .filter(LinkAccess::works)
+        .orElseThrow(Refusals::noFile);
+  }
+
+  /// The entry directly in `folder` that is or contains `path`.
+  private static String child(String folder, String path) {
+    int slash = path.indexOf('/', folder.length());
+    return slash < 0 ? path : path.substring(0, slash + 1);
+  }
+
+  /// The name of the member that would contain a path.
+  private String top(String path) {
+    String name = members.floorKey(path);
+    return name != null && name.endsWith("/") && path.startsWith(name) ? name : path;
+  }
+
+  private String below(String path) {
+    return path.substring(top(path).length());
+  }
+
+  private static Entry under(String top, Entry entry) {
+    return new Entry(top + entry.path(), entry.sizeBytes(), entry.createdMillis());
+  }
+}

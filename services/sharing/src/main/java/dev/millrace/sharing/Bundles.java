@@ -1,0 +1,121 @@
+package dev.millrace.sharing;
+
+import static dev.millrace.base.MillraceException.invalid;
+
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.LinkOperations;
+import dev.millrace.client.operation.LinkOperations.CreateLink;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.sharing.StoredLink.BundleRole;
+import dev.millrace.sharing.StoredLink.Target;
+import dev.millrace.wire.FeatureFormat;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+
+/// Creates bundles, which are links to several files and folders. Thread-safe. See decision 207.
+///
+/// The *head* of a bundle holds the token, the terms and the download count. Each file or folder is
+/// a *member*: a separate link that no token opens. Moves, deletions, erasures and permission
+/// checks can therefore treat a member like any other link.
+record Bundles(Links links, FileLinks fileLinks, Records records) {
+  static final int MEMBERS_PER_COMMIT = 200;
+  private static final int MAX_MEMBERS = 2000;
+
+  /// Creates a bundle. The head is written last, so a bundle is either complete or can't be opened.
+  LinkOperations.Link create(Caller caller, LinkOperations.CreateBundleLink request) {
+    if (request.items().isEmpty() || request.items().size() > MAX_MEMBERS) {
+      throw invalid(
+          "link: it would contain %s items: select 1 to %s, or share their folder"
+              .formatted(request.items().size(), MAX_MEMBERS));
+    }
+    List<CreateLink> items =
+        request.items().stream()
+            .distinct()
+            .map(it ->
+                new CreateLink(
+                    it.bucket(),
+                    it.path(),
+                    it.version(),
+                    request.lifeMillis(),
+                    request.limit(),
+                    request.password()))
+            .toList();
+    StoredLink first = links.draft(caller, items.getFirst(), Optional.empty(), Optional.empty());
+    String id = first.secret().id();
+    List<List<RecordChange>> members = new ArrayList<>();
+    List<Target> targets =
+        items.stream().map(it -> links.target(caller, it, first.rights())).toList();
+    for (Target target :
+        numbered(request.keepFolders().orElse(false) ? withFolders(targets) : targets)) {
+      StoredLink member = first.with(target).with(BundleRole.MEMBER);
+      links.requireExisting(member.target(), false);
+      List<RecordChange> changes =
+          new ArrayList<>(fileLinks.creation("%s-%04x".formatted(id, members.size()), member));
+      changes.add(links.parts().audit().entry(caller, "create-link", member.subject(id, "")));
+      members.add(changes);
+    }
+    // Release 0.4 would mistake the head for a link to the whole bucket.
+    records.requireFormat(FeatureFormat.RELEASE_05);
+    members.stream()
+        .gather(Gatherers.windowFixed(MEMBERS_PER_COMMIT))
+        .forEach(some -> records.change(some.stream().flatMap(List::stream).toList()));
+    Target any = first.target();
+    StoredLink head =
+        first
+            .with(BundleRole.HEAD)
+            .with(
+                new Target(
+                    any.bucket(),
+                    any.bucketId(),
+                    "",
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty()));
+    records.change(fileLinks.creation(id, head));
+    return links.view(caller, new Row<>(id, 0, head));
+  }
+
+  private List<Target> withFolders(List<Target> targets) {
+    List<String> names =
+        KeyPaths.distinctNames(targets.stream().map(it -> it.scope().toString()).toList());
+    if (names.stream().allMatch(it -> KeyPaths.parent(it).isEmpty())) {
+      return targets;
+    }
+    // Release 0.5 can't open a member whose name contains a slash.
+    records.requireFormat(FeatureFormat.RELEASE_06);
+    return IntStream.range(0, targets.size())
+        .mapToObj(i -> named(targets.get(i), names.get(i)))
+        .toList();
+  }
+
+  private static Target named(Target target, String path) {
+    return target.named(KeyPaths.parent(path) + KeyPaths.name(path));
+  }
+
+  /// Gives duplicate names permanent numbers, so that an erased file's name never passes to another
+  /// file.
+  private static List<Target> numbered(List<Target> targets) {
+    Set<String> own = targets.stream().map(Target::shownName).collect(Collectors.toSet());
+    Map<String, Integer> numbers = new HashMap<>();
+    List<Target> result = new ArrayList<>();
+    for (Target target : targets) {
+      String name = target.shownName();
+      String free;
+      do {
+        free = KeyPaths.numbered(name, numbers.merge(name, 1, Integer::sum));
+      } while (!free.equals(name) && own.contains(free));
+      result.add(free.equals(name) ? target : named(target, free));
+    }
+    return result;
+  }
+}

@@ -1,0 +1,353 @@
+package dev.millrace.sharing;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.client.PublicLinks;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ContentTag;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.FileIndex;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.Versions;
+import dev.millrace.records.move.MovedKey;
+import dev.millrace.sharing.StoredLink.BundleRole;
+import dev.millrace.sharing.StoredLink.Target;
+import dev.millrace.wire.FeatureFormat;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// Stores links, finds them by file or folder, and updates them when their files are moved,
+/// deleted, restored or erased. It doesn't check permissions. Thread-safe.
+public final class FileLinks {
+  /// The parts of a link that concern its file.
+  ///
+  /// @param version the pinned version, or empty if the link points to a name
+  public record FileLink(
+      String id,
+      String user,
+      KeyScope scope,
+      Optional<VersionId> version,
+      long createdMillis,
+      boolean suspended) {}
+
+  private final Catalog catalog;
+  private final Records records;
+  private final Versions versions;
+  private final FileIndex<StoredLink> index;
+
+  public FileLinks(Catalog catalog) {
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+    this.versions = new Versions(catalog);
+    this.index =
+        new FileIndex<>(
+            records,
+            StoredLink.KIND,
+            StoredLink.BY_FILE,
+            link ->
+                link.is(BundleRole.HEAD)
+                    ? List.of()
+                    : List.of(FileIndex.term(link.target().scope())),
+            UnaryOperator.identity());
+  }
+
+  /// Returns whether [#within] might find anything. This is a cheap check that parses no JSON.
+  public static boolean mayExist(Records records, KeyScope scope) {
+    return FileIndex.mayFind(records, StoredLink.KIND, StoredLink.BY_FILE, scope);
+  }
+
+  /// Returns the links to these files and folders, and to anything inside them.
+  public List<FileLink> within(List<KeyScope> scopes) {
+    return find(scopes.stream().map(FileIndex::within).toList());
+  }
+
+  /// Describes a bucket's active links that serve whatever is stored under a name, grouped by that
+  /// name.
+  public Map<KeyScope, List<String>> giving(BucketName bucket, long nowMillis) {
+    return giving(bucket, nowMillis, 0);
+  }
+
+  /// Describes the same links as the other overload, but only those created at or after
+  /// `sinceMillis`.
+  public Map<KeyScope, List<String>> giving(BucketName bucket, long nowMillis, long sinceMillis) {
+    return within(List.of(new KeyScope(bucket, ""))).stream()
+        .filter(
+            it -> it.version().isEmpty() && !it.suspended() && it.createdMillis() >= sinceMillis)
+        .flatMap(it -> get(it.id()).stream())
+        .map(Row::value)
+        .filter(it -> it.uploads().isEmpty() && !it.usedUp() && !it.expired(nowMillis))
+        .collect(
+            Collectors.groupingBy(
+                it -> it.target().scope(),
+                Collectors.mapping(it -> "the " + it.label(), Collectors.toList())));
+  }
+
+  /// Reads a link. A bundle member takes its terms and usage from its head, and doesn't exist
+  /// without it.
+  Optional<Row<StoredLink>> get(String id) {
+    return records
+        .get(StoredLink.KIND, id)
+        .flatMap(row ->
+            !row.value().is(BundleRole.MEMBER)
+                ? Optional.of(row)
+                : records
+                    .get(StoredLink.KIND, row.value().secret().id())
+                    .map(head -> new Row<>(id, row.revision(), row.value().under(head.value()))));
+  }
+
+  /// Removes the senders of these versions from all upload links, before the versions are erased.
+  public void forgetSenders(Stream<ObjectRef> erased) {
+    List<String> ids =
+        records.stream(StoredLink.KIND, "")
+            .filter(row -> row.value().arrivals().isPresent())
+            .map(Row::key)
+            .toList();
+    if (ids.isEmpty()) {
+      return;
+    }
+    Set<String> senders =
+        erased
+            .flatMap(ref -> versions.find(ref).stream())
+            .flatMap(it -> Stream.ofNullable(it.stored().metadata().get(PublicLinks.Inbox.SENDER)))
+            .collect(Collectors.toSet());
+    ids.forEach(id -> Records.retry(() -> get(id).ifPresent(row -> forget(row, senders))));
+  }
+
+  private void forget(Row<StoredLink> row, Set<String> senders) {
+    Arrivals before = row.value().arrivals().orElse(Arrivals.NONE);
+    Arrivals after = before.withoutSenders(senders);
+    if (!after.equals(before)) {
+      records.change(StoredLink.KIND.replace(row, row.value().with(after)));
+    }
+  }
+
+  /// The links to exactly these names.
+  public List<FileLink> to(List<KeyScope> names) {
+    return find(names.stream().map(FileIndex::term).toList());
+  }
+
+  /// Looks up links in the index. Links into an earlier bucket with the same name are omitted, so
+  /// that a move can't revive them.
+  private List<FileLink> find(List<String> terms) {
+    return index.find(terms).stream()
+        .filter(row ->
+            Versions.unlessMissing(() -> bucketId(row.value().target().bucket()))
+                .equals(Optional.of(row.value().target().bucketId())))
+        .map(row -> {
+          StoredLink link = row.value();
+          Target target = link.target();
+          return new FileLink(
+              row.key(),
+              link.userName(),
+              target.scope(),
+              target.version(),
+              link.createdMillis(),
+              target.suspendedOver().isPresent());
+        })
+        .toList();
+  }
+
+  long bucketId(BucketName bucket) {
+    return catalog.query(new CatalogQuery.GetBucket(bucket)).id();
+  }
+
+  /// Returns whether a link has nothing to serve because its file or folder is deleted.
+  public boolean isDeleted(FileLink link) {
+    return records.get(StoredLink.KIND, link.id()).map(row -> isDeleted(row.value())).orElse(true);
+  }
+
+  boolean isDeleted(StoredLink link) {
+    Target target = link.target();
+
+    Optional<Listed> current = versions.current(target.scope()).findFirst();
+    if (current.isEmpty() || target.suspendedOver().isPresent()) {
+      return true;
+    }
+    return target
+        .version()
+        .filter(id -> !id.equals(current.get().version()))
+        .map(id ->
+            wasDeleted(
+                versions.history(target.bucket(), current.get().key()), id, link.createdMillis()))
+        .orElse(false);
+  }
+
+  /// Returns whether a version's file was deleted after it was shared, so that the name now belongs
+  /// to another file. If the same content appears both before and after the delete marker, the file
+  /// was restored.
+  ///
+  /// @param history the key's versions, newest first
+  private static boolean wasDeleted(List<Listed> history, VersionId id, long sharedMillis) {
+    Set<ContentTag> above = new HashSet<>();
+    boolean deleted = false;
+    for (Listed entry : history) {
+      if (entry.deleteMarker()) {
+        deleted |= entry.storedMillis() >= sharedMillis;
+        continue;
+      }
+      deleted &= !above.contains(ContentTag.of(entry));
+      if (entry.version().equals(id)) {
+        return deleted;
+      }
+      if (!deleted) {
+        above.add(ContentTag.of(entry));
+      }
+    }
+    return true;
+  }
+
+  /// Suspends a link to a name before its files are deleted. Fails with `UNSUPPORTED` in a cluster
+  /// whose upgrade isn't finished.
+  public void suspend(FileLink link) {
+    if (link.version().isEmpty() && !link.suspended()) {
+      Optional<String> digest = Optional.of(digest(link.scope()));
+      retarget(link, target -> target.withSuspension(target.suspendedOver().or(() -> digest)));
+    }
+  }
+
+  /// Resumes a suspended link, provided that it would serve exactly the same files as before.
+  public void resume(FileLink link) {
+    if (link.suspended()) {
+      String digest = digest(link.scope());
+      retarget(
+          link,
+          target -> target.withSuspension(target.suspendedOver().filter(it -> !it.equals(digest))));
+    }
+  }
+
+  /// Returns a digest of the names and contents of the current files. It is stored, so its rule
+  /// never changes.
+  private String digest(KeyScope scope) {
+    return versions
+        .current(scope)
+        .map(file -> file.key() + "\0" + ContentTag.of(file))
+        .gather(
+            Gatherers.fold(
+                () -> "", (before, file) -> Sha256.of((before + file).getBytes(UTF_8)).toString()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /// Points a link at another name.
+  void move(FileLink link, KeyScope to) {
+    retarget(link, target -> target(target, to, target.version()));
+  }
+
+  /// Returns the record changes that make a link follow its file. A link to the name of a deleted
+  /// file is suspended, because another file may have the new name.
+  List<RecordChange> moving(FileLink link, MovedKey key) {
+    Optional<Row<StoredLink>> row = records.get(StoredLink.KIND, link.id());
+    if (row.isEmpty()) {
+      return List.of();
+    }
+    Target target =
+        target(
+            row.get().value().target(),
+            key.to(),
+            link.version().map(id -> key.copies().getOrDefault(id, id)));
+    if (!key.live() && link.version().isEmpty()) {
+      target =
+          target.withSuspension(target.suspendedOver().or(() -> Optional.of(digest(key.from()))));
+    }
+    return index.write(row, link.id(), row.get().value().with(target));
+  }
+
+  Target target(Target before, KeyScope to, Optional<VersionId> version) {
+    return new Target(
+        to.bucket(),
+        bucketId(to.bucket()),
+        to.path(),
+        version,
+        KeyPaths.name(before.path()).equals(KeyPaths.name(to.path()))
+            ? before.name()
+            : before
+                .name()
+                .map(KeyPaths::parent)
+                .filter(folder -> !folder.isEmpty())
+                .map(folder -> folder + KeyPaths.name(to.toString())),
+        before.suspendedOver());
+  }
+
+  private void retarget(FileLink link, UnaryOperator<Target> change) {
+    Records.retry(() -> {
+      Optional<Row<StoredLink>> row =
+          records
+              .get(StoredLink.KIND, link.id())
+              .filter(it -> it.value().target().scope().equals(link.scope()));
+      if (row.isPresent()) {
+        Target target = change.apply(row.get().value().target());
+        List<RecordChange> changes = index.write(row, link.id(), row.get().value().with(target));
+        if (target.suspendedOver().isPresent()) {
+          records.requireFormat(FeatureFormat.INDEXES);
+        }
+        records.change(changes);
+      }
+    });
+  }
+
+  /// The changes that store a new link.
+  List<RecordChange> creation(String id, StoredLink link) {
+    List<RecordChange> changes = new ArrayList<>(index.write(Optional.empty(), id, link));
+    changes.add(StoredLink.KIND.create(id, link));
+    if (!link.is(BundleRole.MEMBER)) {
+      changes.add(StoredLink.BY_USER.put(link.indexKey(id), new StoredLink.OfUser(id)));
+    }
+    link.recipient()
+        .ifPresent(to ->
+            changes.add(
+                StoredLink.BY_RECIPIENT.put(to.id() + "/" + id, new StoredLink.OfUser(id))));
+    return changes;
+  }
+
+  /// Returns a bundle's member records, as they are stored.
+  Stream<Row<StoredLink>> members(StoredLink link) {
+    return records.stream(StoredLink.KIND, link.secret().id() + "-");
+  }
+
+  /// Deletes a link. The deletion is unconditional, so that concurrent downloads can't delay it. A
+  /// bundle is deleted together with its last member.
+  public void revoke(String id) {
+    records
+        .get(StoredLink.KIND, id)
+        .ifPresent(row -> {
+          StoredLink link = row.value();
+          records.change(deletion(row));
+          if (link.is(BundleRole.HEAD)) {
+            members(link)
+                .gather(Gatherers.windowFixed(Bundles.MEMBERS_PER_COMMIT))
+                .forEach(some ->
+                    records.change(some.stream().flatMap(it -> deletion(it).stream()).toList()));
+          } else if (link.is(BundleRole.MEMBER) && members(link).findAny().isEmpty()) {
+            revoke(link.secret().id());
+          }
+        });
+  }
+
+  private List<RecordChange> deletion(Row<StoredLink> row) {
+    String id = row.key();
+    List<RecordChange> changes = new ArrayList<>(index.deleteEntries(row));
+    changes.add(StoredLink.KIND.delete(id));
+    row.value()
+        .recipient()
+        .ifPresent(to -> changes.add(StoredLink.BY_RECIPIENT.delete(to.id() + "/" + id)));
+    changes.add(StoredLink.BY_USER.delete(row.value().indexKey(id)));
+    return changes;
+  }
+}

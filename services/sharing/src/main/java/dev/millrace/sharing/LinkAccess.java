@@ -1,0 +1,420 @@
+package dev.millrace.sharing;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Files;
+import dev.millrace.client.LinkPlan;
+import dev.millrace.client.OpenObject;
+import dev.millrace.client.PublicLinks;
+import dev.millrace.client.PublicLinks.About;
+import dev.millrace.client.PublicLinks.Entry;
+import dev.millrace.client.PublicLinks.Listing;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.archive.FolderZip;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.RetentionOperations;
+import dev.millrace.client.operation.SignInOperations;
+import dev.millrace.content.SharedReads;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.net.storage.Grants;
+import dev.millrace.records.Handlers;
+import dev.millrace.records.Row;
+import dev.millrace.sharing.StoredLink.Target;
+import dev.millrace.sharing.Usage.Admission;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Serves one request to a link that has passed its checks. Not thread-safe.
+final class LinkAccess implements PublicLinks.OpenLink {
+  private static final Logger LOG = LoggerFactory.getLogger(LinkAccess.class);
+  static final int PAGE_ENTRIES = 200;
+
+  private final Links links;
+  private final Files files;
+  private final SharedReads reads;
+  private final Handlers handlers;
+  private final String id;
+  private final StoredLink link;
+  private final Target target;
+  private final Caller visitor;
+  private final String pass;
+  private final Consumer<ObjectInfo> requests;
+
+  LinkAccess(
+      Links links,
+      Row<StoredLink> row,
+      Caller visitor,
+      String pass,
+      Consumer<ObjectInfo> requests,
+      SharedReads reads,
+      Handlers handlers) {
+    this.handlers = handlers;
+    this.reads = reads;
+    this.links = links;
+    this.files = links.parts().files();
+    this.id = row.key();
+    this.link = row.value();
+    this.target = link.target();
+    this.visitor = visitor;
+    this.pass = pass;
+    this.requests = requests;
+  }
+
+  @Override
+  public About about() {
+    String whole = target.bucket() + "/" + target.path();
+    String name = target.folder() ? whole.substring(0, whole.length() - 1) : whole;
+    return new About(
+        link.userId().equals(Caller.HOME.id()) ? Optional.empty() : Optional.of(link.userName()),
+        target.name().orElse(name.substring(name.lastIndexOf('/') + 1)),
+        target.folder(),
+        link.terms().expiresMillis(),
+        link.terms().limit(),
+        link.usage().downloads());
+  }
+
+  @Override
+  public Optional<String> sharedByFullName() {
+    return about()
+        .sharedBy()
+        .map(name -> new AccountOperations.OfUser(Optional.of(name)))
+        .flatMap(user ->
+            Refusals.hidingNames(
+                    () -> handlers.call(Caller.HOME, SignInOperations.GET_PROFILE, user))
+                .fullName());
+  }
+
+  @Override
+  public Optional<Long> fileEndMillis() {
+    if (target.folder()) {
+      return Optional.empty();
+    }
+    var file =
+        new RetentionOperations.OfVersion(
+            target.bucket(), new ObjectKey(target.path()), target.version());
+    return Refusals.hidingNames(() -> handlers.call(Caller.HOME, RetentionOperations.WHY, file))
+        .keptUntilMillis()
+        .filter(end -> end < link.terms().expiresMillis().orElse(Long.MAX_VALUE));
+  }
+
+  @Override
+  public Optional<PublicLinks.Inbox> inbox() {
+    return link.uploads().map(allowance -> new UploadLink(links, id, target, allowance, visitor));
+  }
+
+  @Override
+  public String pass() {
+    return pass;
+  }
+
+  @Override
+  public void requireDownloadsLeft() {
+    if (link.usedUp()) {
+      throw Refusals.usedUp();
+    }
+  }
+
+  @Override
+  public Entry stat(String path) {
+    ObjectRef ref = ref(path);
+    ObjectInfo info = Refusals.hidingNames(() -> files.stat(ref));
+    audit("link-view", path);
+    return new Entry(path, info.sizeBytes(), info.createdMillis());
+  }
+
+  @Override
+  public PublicLinks.PreviewSource preview(String path) {
+    if (link.terms().limit().isPresent()) {
+      throw new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          "preview: not available for a link with a download limit: download the file");
+    }
+    ObjectRef ref = ref(path);
+    ObjectInfo info = Refusals.hidingNames(() -> files.stat(ref));
+    audit("link-view", path);
+    return new PublicLinks.PreviewSource(
+        info, (range, sink) -> write(out -> files.get(info.ref(), range, out), sink));
+  }
+
+  private ObjectRef ref(String path) {
+    if (link.uploads().isPresent() || (!target.folder() && !path.isEmpty())) {
+      throw Refusals.noFile();
+    }
+    ObjectKey key = Refusals.hidingNames(() -> new ObjectKey(target.path() + path));
+    return new ObjectRef(target.bucket(), key, target.version());
+  }
+
+  private String prefix(String path) {
+    if (link.uploads().isPresent() || !target.folder() || !(path.isEmpty() || path.endsWith("/"))) {
+      throw Refusals.noFile();
+    }
+    return target.path() + path;
+  }
+
+  @Override
+  public Listing list(String path, Optional<String> after) {
+    String prefix = prefix(path);
+    int begin = target.path().length();
+    var cursor = after.map(it -> new ListRequest.Cursor(target.path() + it, Optional.empty()));
+    ListPage page =
+        Refusals.hidingNames(() ->
+            files.list(new ListRequest(target.bucket(), prefix, "/", false, cursor, PAGE_ENTRIES)));
+    audit("link-view", path);
+    return new Listing(
+        page.commonPrefixes().stream().map(it -> it.substring(begin)).toList(),
+        page.entries().stream()
+            .filter(it -> !it.key().value().equals(prefix))
+            .map(it ->
+                new Entry(it.key().value().substring(begin), it.sizeBytes(), it.createdMillis()))
+            .toList(),
+        page.next().map(it -> it.key().substring(begin)));
+  }
+
+  @Override
+  public OpenObject open(String path, Function<ObjectInfo, ByteRange> choice) {
+    ObjectRef ref = ref(path);
+    var whole = new AtomicBoolean();
+    OpenObject object =
+        Refusals.hidingNames(() ->
+            reads.open(
+                ref,
+                version -> {
+                  ByteRange range = choice.apply(version);
+                  whole.set(range.equals(ByteRange.whole()));
+                  return range;
+                }));
+    if (link.usedUp() && !link.usage().admit(request(object), now()).resumed()) {
+      object.close();
+      throw Refusals.usedUp();
+    }
+    return new Download(object, path, whole.get());
+  }
+
+  @Override
+  public LinkPlan plan(String path, String name, long from) {
+    ObjectRef ref = ref(path);
+    ObjectInfo info = Refusals.hidingNames(() -> files.stat(ref));
+    LinkPlan relayed = LinkPlan.relayed(name, info.sizeBytes(), info.etag());
+    LinkPlan plan =
+        link.terms().limit().isPresent() // Storage nodes don't count downloads.
+            ? relayed
+            : Refusals.hidingNames(() -> reads.plan(info, name, from));
+    if (!plan.chunks().isEmpty() && !mayHaveTokens()) {
+      plan = relayed;
+    }
+    audit(plan.chunks().isEmpty() ? "link-view" : "link-plan", path);
+    return plan;
+  }
+
+  /// Returns whether the visitor may receive chunk tokens, which storage nodes trust until they
+  /// expire. This is checked after creating the tokens, which can take as long as a leader
+  /// election.
+  private boolean mayHaveTokens() {
+    return link.role().isEmpty()
+        && !link.expired(now() + Grants.VISITOR_LIFETIME.toMillis())
+        && Refusals.hidingNames(() ->
+            links
+                .find(id)
+                .filter(row ->
+                    row.value().terms().equals(link.terms())
+                        && links.permitted(row.value())
+                        && !links.isDeleted(row.value()))
+                .isPresent());
+  }
+
+  private Usage.Request request(OpenObject object) {
+    ObjectInfo version = object.info();
+    return new Usage.Request(
+        visitor.address(), version.id().toString(), version.sizeBytes(), object.part());
+  }
+
+  @Override
+  public void zip(String path, Consumer<Consumer<OutputStream>> sender) {
+    KeyScope folder = Refusals.hidingNames(() -> new KeyScope(target.bucket(), prefix(path)));
+    zip(List.of(new FolderZip.Part("", folder, Optional.empty())), sender);
+  }
+
+  /// Sends an archive as one download.
+  void zip(List<FolderZip.Part> parts, Consumer<Consumer<OutputStream>> sender) {
+    requireDownloadsLeft();
+    try (FolderZip zip = Refusals.hidingNames(() -> FolderZip.of(files, parts))) {
+      sender.accept(sink -> {
+        var _ = admit(LinkAccess::unresumable);
+        parts.forEach(part -> audit("link-download", part.scope()));
+        write(
+            out ->
+                zip.writeVersionsTo(
+                    out, file -> audit("link-zip-file", KeyScope.of(file.bucket(), file.key()))),
+            sink);
+      });
+    }
+  }
+
+  /// Returns the link's contents as one part of a ZIP archive, under the given name.
+  FolderZip.Part asPart(String name) {
+    return new FolderZip.Part(name, target.scope(), target.version());
+  }
+
+  /// Returns whether the link's creator may still share its file, and the file isn't deleted.
+  boolean works() {
+    return Refusals.hidingNames(() -> links.permitted(link) && !links.isDeleted(link));
+  }
+
+  private static Admission unresumable(Usage usage) {
+    return new Admission(usage.plusOne(), 0, false);
+  }
+
+  /// Counts a request in the link's record. The update is conditional, so the download limit holds
+  /// even if several gateways count concurrently.
+  private Admission admit(Function<Usage, Admission> charge) {
+    return links.update(
+        id,
+        () -> {
+          Row<StoredLink> row = links.find(id).orElseThrow(Refusals::unknown);
+          Admission admission = charge.apply(row.value().usage());
+          if (!admission.resumed() && row.value().usedUp()) {
+            throw Refusals.usedUp();
+          }
+          try {
+            links.store(row, admission.usage());
+          } catch (MillraceException e) {
+            // Don't fail a download over a count that enforces no limit.
+            if (e.code() != ErrorCode.DISK_FULL || row.value().terms().limit().isPresent()) {
+              throw e;
+            }
+          }
+          return admission;
+        });
+  }
+
+  private void settle(long number, long unsentBytes) {
+    try {
+      var _ =
+          links.update(
+              id,
+              () -> {
+                Optional<Row<StoredLink>> row = links.find(id);
+                row.ifPresent(
+                    it -> links.store(it, it.value().usage().settle(number, unsentBytes, now())));
+                return row;
+              });
+    } catch (MillraceException e) {
+      LOG.info("event=link-not-settled link={} reason=\"{}\"", id, e.getMessage());
+    }
+  }
+
+  private static void write(Consumer<OutputStream> writer, OutputStream sink) {
+    var _ =
+        Refusals.hidingNames(() -> {
+          writer.accept(sink);
+          return sink;
+        });
+  }
+
+  private long now() {
+    return links.parts().clock().currentMillis();
+  }
+
+  private void audit(String action, String path) {
+    links.parts().audit().record(visitor, action, link.subject(id, path));
+  }
+
+  private void audit(String action, KeyScope place) {
+    links.parts().audit().record(visitor, action, id + " " + place);
+  }
+
+  /// A range of a version, which is counted as a download when it is sent.
+  private final class Download implements OpenObject {
+    private final OpenObject object;
+    private final String path;
+    private final boolean whole;
+
+    Download(OpenObject object, String path, boolean whole) {
+      this.object = object;
+      this.path = path;
+      this.whole = whole;
+    }
+
+    @Override
+    public void writeTo(OutputStream sink) {
+      if (link.terms().limit().isEmpty()) {
+        begin(part().offset() > 0 || admit(LinkAccess::unresumable).resumed());
+        write(object::writeTo, sink);
+        return;
+      }
+      Admission admission = admit(usage -> usage.admit(request(object), now()));
+      begin(admission.resumed());
+      var counted = new CountingOutput(sink);
+      try {
+        write(object::writeTo, counted);
+      } catch (RuntimeException e) {
+        settle(admission.number(), Math.max(1, part().length() - counted.bytes));
+        throw e;
+      }
+      settle(admission.number(), 0);
+    }
+
+    private void begin(boolean resumed) {
+      audit(resumed ? "link-resume" : "link-download", path);
+      if (!resumed && !whole) {
+        requests.accept(info());
+      }
+    }
+
+    @Override
+    public ObjectInfo info() {
+      return object.info();
+    }
+
+    @Override
+    public ByteRange.Resolved part() {
+      return object.part();
+    }
+
+    @Override
+    public void close() {
+      object.close();
+    }
+  }
+
+  /// Counts the bytes written, including those of a failed write, because some of them may have
+  /// arrived.
+  private static final class CountingOutput extends OutputStream {
+    private final OutputStream sink;
+    private long bytes;
+
+    CountingOutput(OutputStream sink) {
+      this.sink = sink;
+    }
+
+    @Override
+    public void write(int b) throws IOException {
+      bytes++;
+      sink.write(b);
+    }
+
+    @Override
+    public void write(byte[] buffer, int offset, int length) throws IOException {
+      bytes += length;
+      sink.write(buffer, offset, length);
+    }
+
+    @Override
+    public void flush() throws IOException {
+      sink.flush();
+    }
+  }
+}

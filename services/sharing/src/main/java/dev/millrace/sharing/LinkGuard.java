@@ -1,0 +1,139 @@
+package dev.millrace.sharing;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.PublicLinks;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.s3.S3Action;
+import dev.millrace.content.SharedReads;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.records.Handlers;
+import dev.millrace.records.Row;
+import dev.millrace.rights.accounts.DenyCheck;
+import dev.millrace.rights.accounts.Throttle;
+import dev.millrace.sharing.StoredLink.BundleRole;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Decides who may use a link. Nothing is cached, so a change takes effect at once. Thread-safe.
+public final class LinkGuard implements PublicLinks {
+  private final Links links;
+  private final Throttle throttle;
+  private final SharedReads reads;
+  private final DenyCheck denials;
+  private final Handlers handlers;
+  private final Consumer<ObjectInfo> requests;
+
+  /// @param requests counts a download that doesn't ask for the whole version. The store counts
+  ///   whole downloads itself
+  public LinkGuard(
+      Links links,
+      Throttle throttle,
+      Consumer<ObjectInfo> requests,
+      SharedReads reads,
+      DenyCheck denials,
+      Handlers handlers) {
+    this.handlers = handlers;
+    this.denials = denials;
+    this.reads = reads;
+    this.links = links;
+    this.throttle = throttle;
+    this.requests = requests;
+  }
+
+  @Override
+  public OpenLink open(String text, Visitor visitor) {
+    var token = new Token(text);
+    Row<StoredLink> row =
+        Refusals.hidingNames(() ->
+                links.find(token.id()).filter(it -> token.hasHash(it.value().secret().hash())))
+            .filter(it -> it.value().recipient().isEmpty())
+            .orElseThrow(Refusals::unknown);
+    StoredLink link = row.value();
+    long now = links.parts().clock().currentMillis();
+    Optional<MillraceException> refusal = Refusals.hidingNames(() -> refusal(link, visitor, now));
+    if (refusal.isPresent()) {
+      links
+          .parts()
+          .audit()
+          .refused(
+              Caller.anonymous(visitor.address()),
+              "link",
+              link.target().bucket() + "/" + link.target().path());
+      throw refusal.get();
+    }
+    Optional<String> hash = link.terms().passwordHash();
+    if (hash.isPresent()
+        && visitor.pass().filter(pass -> token.accepts(pass, hash.get(), now)).isEmpty()) {
+      checkPassword(row, visitor);
+    }
+    String pass = hash.map(it -> token.pass(it, now)).orElse("");
+    List<LinkAccess> members =
+        Refusals.hidingNames(() ->
+            links
+                .members(link)
+                .map(it ->
+                    new LinkAccess(
+                        links,
+                        new Row<>(row.key(), row.revision(), it),
+                        Caller.anonymous(visitor.address()),
+                        pass,
+                        requests,
+                        reads,
+                        handlers))
+                .toList());
+    return link.is(BundleRole.HEAD) ? new BundleAccess(members) : members.getFirst();
+  }
+
+  @Override
+  public OpenLink openReceived(Caller caller, String id) {
+    caller.requireUnlimited("shares");
+    Row<StoredLink> row =
+        links
+            .find(id)
+            .filter(it ->
+                it.value().isFor(caller)
+                    && links.permitted(it.value())
+                    && !links.isDeleted(it.value()))
+            .orElseThrow(Refusals::unknown);
+    denials.require(caller, S3Action.GET_OBJECT, row.value().target().scope(), "shared file");
+    return new LinkAccess(links, row, caller, "", requests, reads, handlers);
+  }
+
+  private Optional<MillraceException> refusal(StoredLink link, Visitor visitor, long now) {
+    if (!links.permitted(link)) {
+      return Optional.of(Refusals.unknown());
+    }
+    if (link.expired(now)) {
+      return Optional.of(Refusals.expired());
+    }
+    if (link.usedUp() && !link.usage().mayResume(visitor.address(), now)) {
+      return Optional.of(link.uploads().isPresent() ? Refusals.full() : Refusals.usedUp());
+    }
+    return links.isDeleted(link) ? Optional.of(Refusals.noFile()) : Optional.empty();
+  }
+
+  private void checkPassword(Row<StoredLink> row, Visitor visitor) {
+    String password =
+        visitor
+            .password()
+            .orElseThrow(() ->
+                new MillraceException(
+                    ErrorCode.UNAUTHENTICATED,
+                    "link: it requires a password: provide it, as in 'curl -u :PASSWORD URL' or with --password-stdin"));
+    Links.Parts parts = links.parts();
+    Optional<String> hash = row.value().terms().passwordHash();
+    if (!throttle.attempt(
+        "link " + row.key(), visitor.address(), () -> parts.passwords().matches(password, hash))) {
+      parts
+          .audit()
+          .record(
+              Caller.anonymous(visitor.address()),
+              "link-password-failed",
+              row.value().subject(row.key(), ""));
+      throw new MillraceException(
+          ErrorCode.UNAUTHENTICATED, "password: it is incorrect: try again, or ask the sender");
+    }
+  }
+}

@@ -1,0 +1,203 @@
+package dev.millrace.sharing;
+
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.MoveOperations.Effect;
+import dev.millrace.client.operation.MoveOperations.Outcome;
+import dev.millrace.client.operation.MoveOperations.Renamed;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.Versions;
+import dev.millrace.records.audit.Audit;
+import dev.millrace.records.move.Move;
+import dev.millrace.records.move.MoveParticipant;
+import dev.millrace.records.move.MovedKey;
+import dev.millrace.sharing.FileLinks.FileLink;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Keeps links and shares pointing at their files during a move. A file link is updated in the same
+/// commit as its file, and a folder link before the first file moves, so a link never points at a
+/// path that has been vacated. Thread-safe.
+///
+/// For example, `drafts/` has a link and is moved to `final/`. If `final/` is unused, the link
+/// follows. If it already contains files, the link is suspended, because following would expose
+/// those files too. An existing download link to `final/` stays in place, and the plan warns that
+/// it will give access to the moved files.
+public final class LinkMoves implements MoveParticipant {
+  private final Links links;
+  private final FileLinks fileLinks;
+  private final Records records;
+  private final Versions versions;
+  private final Audit audit;
+
+  public LinkMoves(Links links) {
+    Catalog catalog = links.parts().catalog();
+    this.links = links;
+    this.fileLinks = new FileLinks(catalog);
+    this.records = new Records(catalog);
+    this.versions = new Versions(catalog);
+    this.audit = links.parts().audit();
+  }
+
+  @Override
+  public List<Effect> plan(Move move) {
+    Map<Change, List<StoredLink>> changes = new LinkedHashMap<>();
+    for (FileLink link : fileLinks.within(move.sources())) {
+      Optional<KeyScope> to = move.target(link.scope());
+      if (to.isPresent()
+          && !staysWithSkippedFile(move, to.get())
+          && !move.changed(versions, link.scope(), to.get())) {
+        usable(link)
+            .filter(it -> !links.isDeleted(it))
+            .ifPresent(it ->
+                changes
+                    .computeIfAbsent(change(move, it, to.get()), _ -> new ArrayList<>())
+                    .add(it));
+      }
+    }
+    List<Effect> effects = new ArrayList<>();
+    changes.forEach((change, items) -> effects.add(change.effect(items)));
+    effects.addAll(changesOfAccess(move));
+    return effects;
+  }
+
+  private boolean staysWithSkippedFile(Move move, KeyScope to) {
+    return move.skips() && !to.folder() && versions.current(to).findAny().isPresent();
+  }
+
+  private Optional<StoredLink> usable(FileLink link) {
+    return links
+        .find(link.id())
+        .map(Row::value)
+        .filter(it ->
+            !link.suspended() && !it.usedUp() && !it.expired(links.parts().clock().currentMillis()))
+        .filter(links::permitted);
+  }
+
+  /// What happens to a link. A link to several files has a record for each, and those that change
+  /// in the same way are reported as one effect.
+  private record Change(String linkId, Outcome outcome, String what) {
+    Effect effect(List<StoredLink> items) {
+      String others = items.size() > 1 ? "and " + (items.size() - 1) + " more " : "";
+      return LinkMoves.effect(outcome, items.getFirst(), others + what);
+    }
+  }
+
+  private Change change(Move move, StoredLink link, KeyScope to) {
+    String id = link.secret().id();
+    if (to.folder() && !versions.isVacant(to)) {
+      return new Change(
+          id,
+          Outcome.STAYS,
+          "will be suspended, because it would also expose the other files at the destination");
+    }
+    return links.permitted(link.with(fileLinks.target(link.target(), to, link.target().version())))
+            || rightsFollow(move, link)
+        ? new Change(id, Outcome.FOLLOWS, "will move with the files")
+        : new Change(
+            id,
+            Outcome.STAYS,
+            "will stop working, because its creator isn't allowed to share files at the destination");
+  }
+
+  private boolean rightsFollow(Move move, StoredLink link) {
+    KeyScope scope = link.target().scope();
+    return !move.leaveRights()
+        && links.parts().callers().apply(link.userId()).stream()
+            .flatMap(maker -> maker.grants().stream())
+            .filter(grant -> grant.allows(Right.SHARE, scope.bucket(), scope.path()))
+            .anyMatch(
+                grant -> move.target(new KeyScope(scope.bucket(), grant.prefix())).isPresent());
+  }
+
+  private static Effect effect(Outcome outcome, StoredLink link, String what) {
+    return new Effect(Effect.LINK, outcome, "The " + link.label() + " " + what + ".");
+  }
+
+  /// Describes the links that don't move, but that gain or lose access to the moved files. Folder
+  /// shares count as their recipients' permissions, and are reported with those.
+  private List<Effect> changesOfAccess(Move move) {
+    List<KeyScope> above =
+        Stream.concat(move.sources().stream(), move.targets().stream())
+            .flatMap(name -> name.withAncestors().stream().skip(name.path().isEmpty() ? 0 : 1))
+            .distinct()
+            .toList();
+    List<Effect> effects = new ArrayList<>();
+    Stream.concat(fileLinks.to(above).stream(), fileLinks.within(move.targets()).stream())
+        .distinct()
+        .filter(link -> link.version().isEmpty() && move.target(link.scope()).isEmpty())
+        .flatMap(link -> usable(link).stream())
+        .filter(link ->
+            link.uploads().isEmpty() && !(link.recipient().isPresent() && link.target().folder()))
+        .forEach(link -> {
+          KeyScope scope = link.target().scope();
+          if (move.renames().stream()
+              .anyMatch(it -> !scope.covers(it.from()) && reaches(scope, it))) {
+            effects.add(
+                effect(Outcome.GAINS, link, "will also share the files that are moved there"));
+          }
+          if (move.renames().stream()
+              .anyMatch(it -> scope.covers(it.from()) && !scope.covers(it.to()))) {
+            effects.add(
+                effect(Outcome.LOSES, link, "will no longer share the files that are moved away"));
+          }
+        });
+    return effects;
+  }
+
+  private boolean reaches(KeyScope link, Renamed rename) {
+    return link.covers(rename.to())
+        || (rename.to().covers(link)
+            && versions.current(link.moved(rename.to(), rename.from())).findAny().isPresent());
+  }
+
+  /// Moves or suspends the links to folders. A link to a file that has no versions is handled here
+  /// too, because there is no key for it to move with.
+  @Override
+  public void begin(Move move) {
+    for (FileLink link : fileLinks.within(move.sources())) {
+      Optional<KeyScope> to = move.target(link.scope());
+      if (to.isEmpty() || !(link.scope().folder() || versions.isVacant(link.scope()))) {
+        continue;
+      }
+      if (versions.isVacant(to.get())) {
+        fileLinks.move(link, to.get());
+        audit.record(move.caller(), "move-link", subject(link, to.get()));
+      } else if (!link.suspended()) {
+        fileLinks.suspend(link);
+        audit.record(move.caller(), "suspend-link", link.id() + " " + link.scope());
+      }
+    }
+  }
+
+  @Override
+  public List<RecordChange> follow(Move move, List<MovedKey> keys) {
+    if (!records.any(StoredLink.KIND, "")) {
+      return List.of();
+    }
+    Map<KeyScope, MovedKey> byName =
+        keys.stream().collect(Collectors.toMap(MovedKey::from, Function.identity()));
+    List<RecordChange> changes = new ArrayList<>();
+    for (FileLink link : fileLinks.within(move.sources())) {
+      MovedKey key = byName.get(link.scope());
+      if (key != null && !link.scope().folder()) {
+        changes.addAll(fileLinks.moving(link, key));
+        changes.add(audit.entry(move.caller(), "move-link", subject(link, key.to())));
+      }
+    }
+    return changes;
+  }
+
+  private static String subject(FileLink link, KeyScope to) {
+    return link.id() + " " + link.scope() + " to " + to;
+  }
+}

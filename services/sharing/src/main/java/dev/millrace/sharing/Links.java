@@ -1,0 +1,509 @@
+package dev.millrace.sharing;
+
+import static dev.millrace.base.MillraceException.invalid;
+import static dev.millrace.sharing.StoredLink.BY_USER;
+import static dev.millrace.sharing.StoredLink.KIND;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.Files;
+import dev.millrace.client.Jobs;
+import dev.millrace.client.PublicLinks;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Permission;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.LinkOperations;
+import dev.millrace.client.operation.LinkOperations.Allowance;
+import dev.millrace.client.operation.LinkOperations.ChangeLink;
+import dev.millrace.client.operation.LinkOperations.CreateLink;
+import dev.millrace.client.operation.LinkOperations.Link;
+import dev.millrace.client.operation.LinkOperations.ListLinks;
+import dev.millrace.client.operation.LinkOperations.State;
+import dev.millrace.client.serve.ResultName;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Missing;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Exports;
+import dev.millrace.records.Handlers;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.Updates;
+import dev.millrace.records.audit.Audit;
+import dev.millrace.rights.accounts.Passwords;
+import dev.millrace.rights.accounts.RightCheck;
+import dev.millrace.sharing.StoredLink.BundleRole;
+import dev.millrace.sharing.StoredLink.OfUser;
+import dev.millrace.sharing.StoredLink.Target;
+import dev.millrace.sharing.StoredLink.Terms;
+import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.seal.MasterKeys;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Implements the operations that create, list, change and revoke links. Thread-safe. See decision
+/// 44.
+public final class Links {
+  private static final int PAGE_LINKS = 100;
+  private static final int SEARCHED_LINKS = 200;
+  private static final Duration LONGEST_LIFETIME = Duration.ofDays(36_500);
+
+  /// The dependencies of [Links].
+  ///
+  /// @param files the file interface, without permission checks
+  /// @param jobs the job interface, without permission checks
+  /// @param callers returns an account's current identity and permissions, by account id
+  /// @param publicUrl this gateway's URL, without a trailing slash
+  public record Parts(
+      Catalog catalog,
+      Files files,
+      Supplier<Jobs> jobs,
+      RightCheck rights,
+      Function<String, Optional<Caller>> callers,
+      Audit audit,
+      Passwords passwords,
+      MasterKeys keys,
+      Supplier<String> publicUrl,
+      Clock clock) {}
+
+  private final Parts parts;
+  private final Records records;
+  private final FileLinks fileLinks;
+  private final SecureRandom random;
+  private final Updates updates = new Updates();
+
+  public Links(Parts parts, SecureRandom random) {
+    this.parts = parts;
+    this.records = new Records(parts.catalog());
+    this.fileLinks = new FileLinks(parts.catalog());
+    this.random = random;
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(
+        StoredLink.KIND, StoredLink.BY_USER, StoredLink.BY_FILE, StoredLink.BY_RECIPIENT);
+  }
+
+  public void addTo(Handlers handlers, Exports exports) {
+    handlers.add(
+        LinkOperations.CREATE_LINK,
+        (caller, request) -> create(caller, request, Optional.empty(), Optional.empty()));
+    handlers.add(
+        LinkOperations.CREATE_UPLOAD_LINK,
+        (caller, request) -> UploadLink.create(this, caller, request));
+    handlers.add(LinkOperations.CREATE_BUNDLE_LINK, new Bundles(this, fileLinks, records)::create);
+    handlers.add(LinkOperations.LIST_LINKS, this::list);
+    handlers.add(LinkOperations.GET_LINK, (caller, it) -> view(caller, visible(caller, it.id())));
+    handlers.add(LinkOperations.CHANGE_LINK, this::change);
+    handlers.addAction(LinkOperations.REVOKE_LINK, (caller, it) -> revoke(caller, it.id()));
+    exports.add(
+        "links",
+        KIND,
+        Link.class,
+        row ->
+            row.value().is(BundleRole.MEMBER)
+                ? List.of()
+                : List.of(view(Caller.anonymous(""), row)));
+  }
+
+  Parts parts() {
+    return parts;
+  }
+
+  Optional<Row<StoredLink>> find(String id) {
+    return fileLinks.get(id);
+  }
+
+  /// Returns a link for each member of a bundle, or the link itself if it isn't a bundle.
+  Stream<StoredLink> members(StoredLink link) {
+    return link.is(BundleRole.HEAD)
+        ? fileLinks.members(link).map(row -> row.value().under(link))
+        : Stream.of(link);
+  }
+
+  /// Runs a read-modify-write update of a link. `step` reads the record and passes the new value to
+  /// [#store].
+  <R> R update(String id, Supplier<R> step) {
+    return updates.run(id, step);
+  }
+
+  void store(Row<StoredLink> read, Usage usage) {
+    records.change(KIND.replace(read, read.value().with(usage)));
+  }
+
+  /// Fails with UNSUPPORTED in a cluster whose upgrade is not finished.
+  void store(Row<StoredLink> read, Arrivals arrivals) {
+    records.requireFormat(FeatureFormat.RELEASE_05);
+    records.change(KIND.replace(read, read.value().with(arrivals)));
+  }
+
+  void store(Row<StoredLink> read, Allowance uploads) {
+    records.change(KIND.replace(read, read.value().with(uploads)));
+  }
+
+  /// Returns whether the link's creator would still be allowed to create it.
+  boolean permitted(StoredLink link) {
+    if (link.is(BundleRole.HEAD)) {
+      return members(link).anyMatch(this::permitted);
+    }
+    Target target = link.target();
+    try {
+      Optional<Caller> maker = parts.callers().apply(link.userId());
+      maker.ifPresent(caller -> requireRights(caller, target.scope(), link.rights()));
+      return maker.isPresent()
+          && link.recipient().map(to -> parts.callers().apply(to.id()).isPresent()).orElse(true)
+          && fileLinks.bucketId(target.bucket()) == target.bucketId();
+    } catch (MillraceException e) {
+      if (e.code().kind() == ErrorCode.Kind.USER) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  void requireRights(Caller caller, KeyScope scope, Set<Right> given) {
+    parts.rights().require(caller, Right.SHARE, scope.bucket(), scope.path());
+    given.forEach(right -> parts.rights().require(caller, right, scope.bucket(), scope.path()));
+  }
+
+  boolean isDeleted(StoredLink link) {
+    if (link.is(BundleRole.HEAD)) {
+      return members(link).allMatch(this::isDeleted);
+    }
+    return link.outlastsFiles()
+        ? link.target().suspendedOver().isPresent()
+        : fileLinks.isDeleted(link);
+  }
+
+  /// Returns the active links among those given, as the caller sees them. It doesn't check
+  /// permissions.
+  public List<Link> working(Caller caller, List<FileLinks.FileLink> links) {
+    return links.stream()
+        .flatMap(link -> find(link.id()).stream())
+        .map(row -> view(caller, row))
+        .filter(link -> link.state() == State.ACTIVE)
+        .toList();
+  }
+
+  /// Counts the result of [#working], in which a link to several files appears once for each file.
+  public int count(List<Link> working) {
+    return (int)
+        working.stream()
+            .flatMap(link -> find(link.id()).stream())
+            .map(row -> row.value().secret().id())
+            .distinct()
+            .count();
+  }
+
+  /// Returns the caller's recent upload links that have received files, and whose folder still
+  /// exists.
+  public List<Link> usedUploadLinks(Caller caller) {
+    return uploadLinks(caller)
+        .filter(row -> row.value().uploads().orElseThrow().files() > 0)
+        .map(row -> view(caller, row))
+        .toList();
+  }
+
+  /// An upload link that has run out of space.
+  ///
+  /// @param byQuota whether a quota allows less than the link's own limits
+  public record FullLink(Link link, Optional<Long> refusedMillis, boolean byQuota) {}
+
+  /// Returns the upload links that have rejected a file, or that are full but haven't expired.
+  public Stream<FullLink> fullUploadLinks(Caller caller) {
+    return uploadLinks(caller)
+        .flatMap(row -> {
+          StoredLink link = row.value();
+          Allowance own = link.uploads().orElseThrow();
+          Allowance real = UploadLink.withinQuota(parts.catalog(), link.target(), own);
+          boolean full = link.with(real).usedUp() && !link.expired(parts.clock().currentMillis());
+          return full || link.refusedMillis().isPresent()
+              ? Stream.of(
+                  new FullLink(
+                      view(caller, row), link.refusedMillis(), !link.usedUp() && !real.equals(own)))
+              : Stream.empty();
+        });
+  }
+
+  private Stream<Row<StoredLink>> uploadLinks(Caller caller) {
+    return records
+        .list(BY_USER, caller.id() + "/", Optional.empty(), SEARCHED_LINKS)
+        .entries()
+        .stream()
+        .flatMap(row -> find(row.value().id()).stream())
+        .filter(row ->
+            row.value().uploads().isPresent() && permitted(row.value()) && !isDeleted(row.value()));
+  }
+
+  /// Checks the caller's permissions on the requested file or folder, and returns it as a link
+  /// target.
+  Target target(Caller caller, CreateLink request, Set<Right> given) {
+    requireRights(caller, new KeyScope(request.bucket(), request.path()), given);
+    return new Target(
+        request.bucket(),
+        fileLinks.bucketId(request.bucket()),
+        request.path(),
+        request.version(),
+        resultName(request),
+        Optional.empty());
+  }
+
+  /// Checks a request, and returns a link with a new token that is not stored yet.
+  StoredLink draft(
+      Caller caller,
+      CreateLink request,
+      Optional<StoredLink.Recipient> recipient,
+      Optional<Allowance> uploads) {
+    Target target = target(caller, request, StoredLink.rights(recipient, uploads));
+    long now = parts.clock().currentMillis();
+    Terms terms =
+        new Terms(
+            expiry(request.lifeMillis().orElse(LinkOperations.USUAL_LIFE_MILLIS), now),
+            request.limit().flatMap(Links::limit),
+            request.password().flatMap(this::hash));
+    Token token = Token.random(random);
+    var secret = new StoredLink.Secret(token.hash(), token.wrap(parts.keys()));
+    var link =
+        new StoredLink(
+            secret,
+            caller.id(),
+            caller.name(),
+            target,
+            now,
+            terms,
+            Usage.NONE,
+            recipient,
+            uploads,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+    requireExisting(target, link.outlastsFiles());
+    return link;
+  }
+
+  /// Creates a link. It is a download link unless it has a recipient or an upload allowance.
+  Link create(
+      Caller caller,
+      CreateLink request,
+      Optional<StoredLink.Recipient> recipient,
+      Optional<Allowance> uploads) {
+    StoredLink link = draft(caller, request, recipient, uploads);
+    if (recipient.isPresent() || uploads.isPresent()) {
+      records.requireFormat(
+          FeatureFormat.INDEXES); // Release 0.2 would mistake it for a public download link.
+    }
+    String id = link.secret().id();
+    List<RecordChange> changes = new ArrayList<>(fileLinks.creation(id, link));
+    changes.add(
+        parts
+            .audit()
+            .entry(
+                caller,
+                uploads.isPresent() ? "create-upload-link" : "create-link",
+                link.subject(id, "")));
+    records.change(changes);
+    return view(caller, new Row<>(id, 0, link));
+  }
+
+  /// Returns a display name for a job result, whose key is a job id that means nothing to a
+  /// visitor.
+  private Optional<String> resultName(CreateLink request) {
+    if (!request.bucket().equals(BucketName.RESULTS)) {
+      return Optional.empty();
+    }
+    try {
+      JobId job = JobId.parse(request.path());
+      return Optional.of(ResultName.of(parts.jobs().get(), job));
+    } catch (MillraceException e) {
+      // A result whose job is gone is shared under its key.
+      return Optional.empty();
+    }
+  }
+
+  void requireExisting(Target target, boolean mayBeEmpty) {
+    BucketName bucket = target.bucket();
+    if (bucket.system() && (mayBeEmpty || !bucket.equals(BucketName.RESULTS))) {
+      throw invalid(
+          "bucket '%s': it is reserved for Millrace: copy the file to another bucket, and share that"
+              .formatted(bucket));
+    }
+    if (!target.folder()) {
+      var _ =
+          parts.files().stat(new ObjectRef(bucket, new ObjectKey(target.path()), target.version()));
+    } else if (target.version().isPresent()) {
+      throw invalid("version: folders don't have versions: specify a file, or omit the version");
+    } else if (!mayBeEmpty
+        && parts
+            .files()
+            .list(ListRequest.all(bucket, target.path()).limitedTo(1))
+            .entries()
+            .isEmpty()) {
+      throw Missing.prefix(Text.printable(bucket + "/" + target.path()), bucket);
+    }
+  }
+
+  private static Optional<Long> expiry(long lifetimeMillis, long nowMillis) {
+    if (lifetimeMillis < 0 || lifetimeMillis > LONGEST_LIFETIME.toMillis()) {
+      throw invalid("expiry: out of range: choose at most " + LONGEST_LIFETIME.toDays() + " days");
+    }
+    return lifetimeMillis == 0 ? Optional.empty() : Optional.of(nowMillis + lifetimeMillis);
+  }
+
+  private static Optional<Long> limit(long downloads) {
+    if (downloads < 0) {
+      throw invalid("limit " + downloads + ": negative: choose 1 or more downloads");
+    }
+    return downloads == 0 ? Optional.empty() : Optional.of(downloads);
+  }
+
+  private Optional<String> hash(String password) {
+    return password.isEmpty() ? Optional.empty() : Optional.of(parts.passwords().hash(password));
+  }
+
+  private LinkOperations.Links list(Caller caller, ListLinks request) {
+    if (request.all()) {
+      Permission.ADMINISTRATOR.check(caller, "links of all accounts");
+    }
+    Page<Row<OfUser>> page =
+        records.list(BY_USER, request.all() ? "" : caller.id() + "/", request.after(), PAGE_LINKS);
+    return new LinkOperations.Links(
+        page.entries().stream()
+            .flatMap(row -> find(row.value().id()).stream())
+            .map(row -> view(caller, row))
+            .toList(),
+        page.last() ? Optional.empty() : Optional.of(page.entries().getLast().key()));
+  }
+
+  private Link change(Caller caller, ChangeLink request) {
+    StoredLink seen = visible(caller, request.id()).value();
+    if (!seen.userId().equals(caller.id())) {
+      throw new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          "link " + request.id() + ": only its creator can change it: revoke it instead");
+    }
+    members(seen).forEach(it -> requireRights(caller, it.target().scope(), it.rights()));
+    if (seen.recipient().isPresent()
+        || seen.is(BundleRole.MEMBER)
+        || (seen.uploads().isPresent() && request.limit().orElse(0L) != 0)) {
+      throw invalid(
+          "link "
+              + request.id()
+              + ": these settings don't apply to this type of link: revoke it and create a new one");
+    }
+    long now = parts.clock().currentMillis();
+    Optional<String> passwordHash = request.password().flatMap(this::hash);
+    return update(
+        request.id(),
+        () -> {
+          Row<StoredLink> row = visible(caller, request.id());
+          Terms old = row.value().terms();
+          StoredLink link =
+              row.value()
+                  .with(
+                      new Terms(
+                          request
+                              .lifeMillis()
+                              .map(life -> expiry(life, now))
+                              .orElse(old.expiresMillis()),
+                          request.limit().or(old::limit).flatMap(Links::limit),
+                          request.password().isPresent() ? passwordHash : old.passwordHash()));
+          records.change(
+              KIND.replace(row, link),
+              parts.audit().entry(caller, "change-link", link.subject(row.key(), "")));
+          return view(caller, new Row<>(row.key(), row.revision(), link));
+        });
+  }
+
+  void revoke(Caller caller, String id) {
+    StoredLink link =
+        find(id)
+            .filter(row -> row.value().isFor(caller))
+            .orElseGet(() -> visible(caller, id))
+            .value();
+    fileLinks.revoke(id);
+    parts.audit().record(caller, "revoke-link", link.subject(id, ""));
+  }
+
+  private Row<StoredLink> visible(Caller caller, String id) {
+    return find(id)
+        .filter(row -> caller.administrator() || row.value().userId().equals(caller.id()))
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.NO_SUCH_RECORD,
+                "link '%s': no such link: 'millrace share ls' lists yours"
+                    .formatted(Text.printable(id))));
+  }
+
+  Link view(Caller caller, Row<StoredLink> row) {
+    StoredLink link = row.value();
+    Target target = link.target();
+    State state = state(link);
+    boolean deleted = state == State.ACTIVE && isDeleted(link);
+    List<Row<StoredLink>> items =
+        link.is(BundleRole.HEAD) ? fileLinks.members(link).toList() : List.of();
+    return new Link(
+        row.key(),
+        (link.userId().equals(caller.id())
+                && caller.limit().isEmpty()
+                && link.recipient().isEmpty())
+            ? url(link)
+            : Optional.empty(),
+        link.userName(),
+        target.bucket(),
+        target.path(),
+        target.version(),
+        target.folder(),
+        deleted ? State.SUSPENDED : state,
+        link.createdMillis(),
+        link.terms().expiresMillis(),
+        link.terms().limit(),
+        link.usage().downloads(),
+        link.terms().passwordHash().isPresent(),
+        deleted,
+        link.rights(),
+        link.recipient().map(StoredLink.Recipient::name),
+        link.uploads(),
+        target.bucket().equals(BucketName.RESULTS) ? target.name() : Optional.empty(),
+        items.stream()
+            .map(it -> it.value().target())
+            .map(it -> new LinkOperations.Item(it.bucket(), it.path(), it.version()))
+            .toList(),
+        link.arrivals().map(Arrivals::senders).orElse(List.of()),
+        items.stream().map(Row::key).toList());
+  }
+
+  /// Returns a link's URL, or empty if the master key that wrapped its token has been removed from
+  /// the key ring. The link itself still works.
+  private Optional<String> url(StoredLink link) {
+    return Failures.emptyOn(
+            ErrorCode.KEY_MISSING, () -> Token.unwrap(link.secret().wrapped(), parts.keys()))
+        .map(token -> parts.publicUrl().get() + PublicLinks.PATH + token.reveal());
+  }
+
+  private State state(StoredLink link) {
+    if (link.expired(parts.clock().currentMillis())) {
+      return State.EXPIRED;
+    }
+    if (link.usedUp()) {
+      return State.USED_UP;
+    }
+    return permitted(link) ? State.ACTIVE : State.SUSPENDED;
+  }
+}

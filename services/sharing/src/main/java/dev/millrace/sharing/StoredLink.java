@@ -1,0 +1,225 @@
+package dev.millrace.sharing;
+
+import dev.millrace.base.Text;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.LinkOperations.Allowance;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.VersionId;
+import dev.millrace.records.FileIndex;
+import dev.millrace.records.Kind;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/// The catalog record of a link, keyed by its id.
+///
+/// @param recipient present for a share with one account, which no token opens
+/// @param uploads present for an upload link
+/// @param role present for the records of a bundle
+/// @param arrivals present once an upload link has received a sender's name or a folder
+/// @param refusedMillis when the link last rejected a file for lack of space; from format 11 on
+record StoredLink(
+    Secret secret,
+    String userId,
+    String userName,
+    Target target,
+    long createdMillis,
+    Terms terms,
+    Usage usage,
+    Optional<Recipient> recipient,
+    Optional<Allowance> uploads,
+    Optional<BundleRole> role,
+    Optional<Arrivals> arrivals,
+    Optional<Long> refusedMillis) {
+  static final Kind<StoredLink> KIND = new Kind<>("link", StoredLink.class, Kind.Access.GRANTS);
+
+  /// The index of links by account, newest first.
+  static final Kind<OfUser> BY_USER = new Kind<>("link-of-user", OfUser.class, Kind.Access.GRANTS);
+
+  static final Kind<FileIndex.Entry> BY_FILE =
+      new Kind<>("link-of-file", FileIndex.Entry.class, Kind.Access.GRANTS);
+
+  /// The index of shares by the id of their recipient.
+  static final Kind<OfUser> BY_RECIPIENT =
+      new Kind<>("link-to-user", OfUser.class, Kind.Access.GRANTS);
+
+  /// A record's role in a link to several files. See [Bundles].
+  enum BundleRole {
+    /// The record that the token opens. Its own target is never served.
+    HEAD,
+    MEMBER
+  }
+
+  record OfUser(String id) {}
+
+  record Recipient(String id, String name, Set<Right> rights) {
+    Recipient {
+      rights = Collections.unmodifiableSet(new TreeSet<>(rights));
+    }
+  }
+
+  record Secret(String hash, Token.Wrapped wrapped) {
+    /// Returns the id of the link that this secret opens.
+    String id() {
+      return Token.idOf(hash);
+    }
+  }
+
+  /// The file or folder that a link points to.
+  ///
+  /// @param bucketId prevents the link from leading into a later bucket with the same name
+  /// @param name the name that visitors see instead of the last part of the path
+  /// @param suspendedOver while the link is suspended by a deletion, the digest of the files that
+  ///   it served
+  record Target(
+      BucketName bucket,
+      long bucketId,
+      String path,
+      Optional<VersionId> version,
+      Optional<String> name,
+      Optional<String> suspendedOver) {
+    KeyScope scope() {
+      return new KeyScope(bucket, path);
+    }
+
+    Target withSuspension(Optional<String> digest) {
+      return new Target(bucket, bucketId, path, version, name, digest);
+    }
+
+    Target named(String other) {
+      return new Target(bucket, bucketId, path, version, Optional.of(other), suspendedOver);
+    }
+
+    /// Returns the name that visitors see. A folder's name ends with `/`.
+    String shownName() {
+      return name.orElse(KeyPaths.name(bucket + "/" + path)) + (folder() ? "/" : "");
+    }
+
+    boolean folder() {
+      return path.isEmpty() || path.endsWith("/");
+    }
+  }
+
+  /// The settings that the link's creator can change.
+  record Terms(Optional<Long> expiresMillis, Optional<Long> limit, Optional<String> passwordHash) {}
+
+  String indexKey(String id) {
+    return userId + "/" + HexFormat.of().toHexDigits(Long.MAX_VALUE - createdMillis) + id;
+  }
+
+  boolean expired(long nowMillis) {
+    return terms.expiresMillis.filter(end -> end <= nowMillis).isPresent();
+  }
+
+  boolean usedUp() {
+    return terms.limit.filter(most -> usage.downloads() >= most).isPresent()
+        || uploads
+            .filter(it -> it.files() >= it.mostFiles() || it.bytes() >= it.mostBytes())
+            .isPresent();
+  }
+
+  /// Returns the permissions that the link grants. Its creator needs all of them, plus permission
+  /// to share.
+  Set<Right> rights() {
+    return rights(recipient, uploads);
+  }
+
+  static Set<Right> rights(Optional<Recipient> recipient, Optional<Allowance> uploads) {
+    return recipient
+        .map(Recipient::rights)
+        .orElse(Set.of(uploads.isPresent() ? Right.WRITE : Right.READ));
+  }
+
+  boolean isFor(Caller caller) {
+    return recipient.filter(it -> it.id().equals(caller.id())).isPresent();
+  }
+
+  /// Whether the link also works while its folder has no files.
+  boolean outlastsFiles() {
+    return target.folder() && (uploads.isPresent() || recipient.isPresent());
+  }
+
+  StoredLink with(Allowance other) {
+    return edit(it -> it.uploads = Optional.of(other));
+  }
+
+  StoredLink with(Target other) {
+    return edit(it -> it.target = other);
+  }
+
+  /// Returns this member with the terms and the usage of its bundle.
+  StoredLink under(StoredLink head) {
+    return with(head.terms).with(head.usage);
+  }
+
+  boolean is(BundleRole wanted) {
+    return role.equals(Optional.of(wanted));
+  }
+
+  StoredLink with(BundleRole other) {
+    return edit(it -> it.role = Optional.of(other));
+  }
+
+  StoredLink with(Arrivals other) {
+    return edit(it -> it.arrivals = Optional.of(other));
+  }
+
+  StoredLink with(Terms other) {
+    return edit(it -> it.terms = other);
+  }
+
+  StoredLink with(Usage other) {
+    return edit(it -> it.usage = other);
+  }
+
+  StoredLink refusedAt(long millis) {
+    return edit(it -> it.refusedMillis = Optional.of(millis));
+  }
+
+  /// Describes the link for a person, without an article.
+  String label() {
+    String name = Text.printable(target.scope().toString());
+    return recipient
+        .map(to -> "share of " + name + " with " + to.name())
+        .orElse("link of " + userName + " to " + name);
+  }
+
+  /// Describes the link for the audit log.
+  String subject(String id, String below) {
+    return id + " " + target.bucket + "/" + target.path + below;
+  }
+
+  private StoredLink edit(Consumer<Builder> change) {
+    var it = new Builder();
+    change.accept(it);
+    return new StoredLink(
+        secret,
+        userId,
+        userName,
+        it.target,
+        createdMillis,
+        it.terms,
+        it.usage,
+        recipient,
+        it.uploads,
+        it.role,
+        it.arrivals,
+        it.refusedMillis);
+  }
+
+  private final class Builder {
+    Target target = target();
+    Terms terms = terms();
+    Usage usage = usage();
+    Optional<Allowance> uploads = uploads();
+    Optional<BundleRole> role = role();
+    Optional<Arrivals> arrivals = arrivals();
+    Optional<Long> refusedMillis = refusedMillis();
+  }
+}

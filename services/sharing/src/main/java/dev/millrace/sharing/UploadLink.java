@@ -1,0 +1,298 @@
+package dev.millrace.sharing;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Files;
+import dev.millrace.client.PublicLinks;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.LinkOperations;
+import dev.millrace.client.operation.LinkOperations.Allowance;
+import dev.millrace.content.QuotaCheck;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.quota.StorageUse;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.Versions;
+import dev.millrace.wire.FeatureFormat;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.net.URLEncoder;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Stores a visitor's files in the folder of an upload link.
+///
+/// A file is charged to the link before its first byte is read, so that concurrent uploads can't
+/// exceed the allowance together. The charge is refunded if nothing was stored.
+record UploadLink(
+    Links links, String id, StoredLink.Target target, Allowance granted, Caller visitor)
+    implements PublicLinks.Inbox {
+  private static final int NAME_BYTES = 255;
+
+  /// The minimum interval between rejections recorded for the link's owner.
+  private static final Duration REFUSALS_APART = Duration.ofMinutes(10);
+
+  /// Matches path separators, control characters, bidirectional text controls, and names made only
+  /// of dots and spaces.
+  private static final Pattern BAD_NAME =
+      Pattern.compile("[/\\\\\\p{Cc}\\x{202A}-\\x{202E}\\x{2066}-\\x{2069}]|^[. ]*$");
+
+  static LinkOperations.Link create(
+      Links links, Caller caller, LinkOperations.CreateUploadLink request) {
+    if (!request.folder().isEmpty() && !request.folder().endsWith("/")) {
+      throw MillraceException.invalid(
+          "upload link: it must point to a folder: end its name with '/'");
+    }
+    if (request.mostFiles() < 1 || request.mostBytes() < 1) {
+      throw MillraceException.invalid(
+          "upload link: it needs limits: allow at least one file and one byte");
+    }
+    return links.create(
+        caller,
+        new LinkOperations.CreateLink(
+            request.bucket(),
+            request.folder(),
+            Optional.empty(),
+            request.lifeMillis(),
+            Optional.empty(),
+            request.password()),
+        Optional.empty(),
+        Optional.of(new Allowance(request.mostFiles(), request.mostBytes(), 0, 0)));
+  }
+
+  /// Lowers the limits of a link to what the quotas still allow.
+  static Allowance withinQuota(Catalog catalog, StoredLink.Target target, Allowance own) {
+    StorageUse room = QuotaCheck.room(catalog, target.bucket());
+    return new Allowance(
+        own.files() + Math.min(own.mostFiles() - own.files(), room.files()),
+        own.bytes() + Math.min(own.mostBytes() - own.bytes(), room.bytes()),
+        own.files(),
+        own.bytes());
+  }
+
+  @Override
+  public Allowance allowance() {
+    return Refusals.hidingNames(() -> withinQuota(links.parts().catalog(), target, granted));
+  }
+
+  @Override
+  public void requireRoom(long sizeBytes) {
+    Allowance real = allowance();
+    long leftBytes = real.files() < real.mostFiles() ? real.mostBytes() - real.bytes() : 0;
+    if (sizeBytes > leftBytes || real.files() >= real.mostFiles()) {
+      noteRefusal();
+      requireRoom(granted, 1, sizeBytes);
+      throw new MillraceException(
+          ErrorCode.QUOTA_EXCEEDED,
+          "file: the folder has only %s of space left: ask the sender to free up space"
+              .formatted(ByteUnits.format(leftBytes)));
+    }
+  }
+
+  private static void requireRoom(Allowance own, int files, long bytes) {
+    long leftBytes = own.mostBytes() - own.bytes();
+    if (own.files() + files > own.mostFiles()) {
+      throw Refusals.full();
+    }
+    if (bytes > leftBytes) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE,
+          "file: this link has only %s of space left: ask the sender for a new one"
+              .formatted(ByteUnits.format(leftBytes)));
+    }
+  }
+
+  private void noteRefusal() {
+    var records = new Records(links.parts().catalog());
+    long now = links.parts().clock().currentMillis();
+    var _ =
+        Refusals.hidingNames(() ->
+            links.update(
+                id,
+                () -> {
+                  Row<StoredLink> row = links.find(id).orElseThrow(Refusals::unknown);
+                  if (Math.abs(now - row.value().refusedMillis().orElse(0L))
+                          >= REFUSALS_APART.toMillis()
+                      && records.inForce(FeatureFormat.RELEASE_05)) {
+                    records.change(StoredLink.KIND.replace(row, row.value().refusedAt(now)));
+                  }
+                  return row;
+                }));
+  }
+
+  @Override
+  public void add(String name, long sizeBytes, InputStream body) {
+    add("", name, "", "", sizeBytes, body);
+  }
+
+  @Override
+  public void add(
+      String folder, String name, String sender, String batch, long sizeBytes, InputStream body) {
+    check(folder, name, sender);
+    requireRoom(sizeBytes);
+    ObjectKey key =
+        Refusals.hidingNames(() -> unusedKey(ownFolder(folder, sender + "\0" + batch) + name));
+    var put =
+        new Files.PutRequest(
+            target.bucket(),
+            key,
+            sender.isEmpty() ? Map.of() : Map.of(SENDER, URLEncoder.encode(sender, UTF_8)),
+            new Precondition.Absent(),
+            Optional.of(sizeBytes),
+            Optional.empty(),
+            _ -> {});
+    var end = new EndOfBody(this);
+    StoredLink link = Refusals.hidingNames(() -> charge(1, sizeBytes));
+    try {
+      var _ =
+          Refusals.hidingNames(
+              () -> links.parts().files().put(put, new SequenceInputStream(body, end)));
+    } catch (MillraceException e) {
+      // A commit that got no response may still have been executed.
+      if (!end.passed || !e.code().isOutage()) {
+        var _ = Refusals.hidingNames(() -> charge(-1, -sizeBytes));
+      }
+      if (e.code() == ErrorCode.QUOTA_EXCEEDED) {
+        noteRefusal();
+      }
+      throw e;
+    }
+    links
+        .parts()
+        .audit()
+        .record(
+            visitor,
+            "link-upload",
+            link.subject(id, key.value().substring(target.path().length())));
+    if (!sender.isEmpty()) {
+      // Ignore failures: the file is stored, and its metadata also has the sender's name.
+      Failures.tolerating(
+          EnumSet.allOf(ErrorCode.class), () -> remember(it -> it.withSender(sender)));
+    }
+  }
+
+  private void check(String folder, String name, String sender) {
+    if (name.contains("/")
+        || !(folder.isEmpty() || folder.endsWith("/"))
+        || (target.path() + folder + name).getBytes(UTF_8).length > Limits.KEY_BYTES
+        || Stream.of((folder + name).split("/", -1)).anyMatch(UploadLink::isBad)) {
+      throw new MillraceException(
+          ErrorCode.INVALID_KEY,
+          "name: it is too long, or has a slash or a control character: rename the file");
+    }
+    if (!sender.isEmpty() && isBad(sender.replace('/', '-'))) {
+      throw MillraceException.invalid(
+          "your name: it is too long, or has unusual characters: correct it");
+    }
+  }
+
+  private static boolean isBad(String name) {
+    return BAD_NAME.matcher(name).find() || name.getBytes(UTF_8).length > NAME_BYTES;
+  }
+
+  /// Adds a number to the outermost folder's name unless the folder is new or belongs to this
+  /// upload. A visitor therefore never adds to an existing folder, which may have its own readers
+  /// and rules.
+  private String ownFolder(String folder, String upload) {
+    if (folder.isEmpty()) {
+      return "";
+    }
+    String top = folder.substring(0, folder.indexOf('/') + 1);
+    Arrivals claimed =
+        remember(known -> known.withFolder(upload, firstOwnOrUnused(top, upload, known)));
+    return firstOwnOrUnused(top, upload, claimed) + folder.substring(top.length());
+  }
+
+  private String firstOwnOrUnused(String top, String upload, Arrivals known) {
+    var versions = new Versions(links.parts().catalog());
+    for (int number = 1; ; number++) {
+      String name = KeyPaths.numbered(top, number);
+      var scope = new KeyScope(target.bucket(), target.path() + name);
+      if (known.hasFolder(upload, name)
+          || (!known.isClaimed(name)
+              && versions.list(scope, true, Optional.empty()).findAny().isEmpty())) {
+        return name;
+      }
+    }
+  }
+
+  private Arrivals remember(UnaryOperator<Arrivals> change) {
+    return links.update(
+        id,
+        () -> {
+          Row<StoredLink> row = links.find(id).orElseThrow(Refusals::unknown);
+          Arrivals before = row.value().arrivals().orElse(Arrivals.NONE);
+          Arrivals after = change.apply(before);
+          if (!after.equals(before)) {
+            links.store(row, after);
+          }
+          return after;
+        });
+  }
+
+  /// Returns a key that has no versions, so that a visitor's file never takes the place of a
+  /// deleted one.
+  private ObjectKey unusedKey(String name) {
+    for (int number = 1; ; number++) {
+      var key = new ObjectKey(KeyPaths.numbered(target.path() + name, number));
+      var first = new ListRequest(target.bucket(), key.value(), "", true, Optional.empty(), 1);
+      if (links.parts().files().list(first).entries().stream()
+          .noneMatch(it -> it.key().equals(key))) {
+        return key;
+      }
+    }
+  }
+
+  private StoredLink charge(int files, long bytes) {
+    return links.update(
+        id,
+        () -> {
+          Row<StoredLink> row = links.find(id).orElseThrow(Refusals::unknown);
+          Allowance old = row.value().uploads().orElseThrow();
+          requireRoom(old, files, bytes);
+          links.store(
+              row,
+              new Allowance(
+                  old.mostFiles(), old.mostBytes(), old.files() + files, old.bytes() + bytes));
+          return row.value();
+        });
+  }
+
+  /// An empty stream, appended to the body, that checks the link again just before the commit. An
+  /// upload can take hours, during which the link may be revoked or the folder's name reused.
+  @SuppressWarnings("InputStreamSlowMultibyteRead") // it has no bytes
+  private static final class EndOfBody extends InputStream {
+    private final UploadLink upload;
+    private volatile boolean passed;
+
+    EndOfBody(UploadLink upload) {
+      this.upload = upload;
+    }
+
+    @Override
+    public int read() {
+      StoredLink link = upload.links.find(upload.id).orElseThrow(Refusals::unknown).value();
+      if (!link.target().equals(upload.target) || !upload.links.permitted(link)) {
+        throw new MillraceException(
+            ErrorCode.LINK_ENDED, "link: it was changed during the upload: send the file again");
+      }
+      passed = true;
+      return -1;
+    }
+  }
+}
