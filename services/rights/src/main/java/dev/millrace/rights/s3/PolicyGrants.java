@@ -24,11 +24,14 @@ record PolicyGrants(Policy policy) {
           Right.DELETE,
           S3Action.DELETE_OBJECT);
 
-  /// What the `Allow` statements give in a bucket.
+  /// Returns the grants that the `Allow` statements give in a bucket. A statement with
+  /// `NotResource` gives none, because a grant can't exclude a folder.
   Stream<Grant> allowed(BucketName bucket) {
     Map<String, Set<Right>> rights = new TreeMap<>();
     for (Policy.Statement statement : policy.statements()) {
-      if (statement.allows() && statement.conditions().isEmpty()) {
+      if (statement.allows()
+          && statement.conditions().isEmpty()
+          && !statement.resources().negated()) {
         statement.resources().values().stream()
             .flatMap(pattern -> folder(pattern, bucket + "/").stream())
             .forEach(folder ->

@@ -65,4 +65,15 @@ final class AccessRulesTest {
     assertThatThrownBy(() -> rules.outsideS3(ANNA, OfAccount.NONE))
         .isInstanceOf(MillraceException.class);
   }
+
+  @Test
+  void anAllowWithNotResourceDoesNotGrantTheExcludedFolder() {
+    String json =
+        "{'Statement':[{'Effect':'Allow','Action':'s3:PutObject','%s':'arn:aws:s3:::lab/secret/*'}]}"
+            .replace('\'', '"');
+    assertThat(new PolicyGrants(Policy.ofAccount(json.formatted("Resource"))).allowed(LAB))
+        .containsExactly(new Grant("lab", "secret/", Set.of(Right.WRITE)));
+    assertThat(new PolicyGrants(Policy.ofAccount(json.formatted("NotResource"))).allowed(LAB))
+        .isEmpty();
+  }
 }
