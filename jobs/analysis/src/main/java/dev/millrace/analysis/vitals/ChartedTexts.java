@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /// Reads what was charted beside the signs of a person: alarms, notes and oxygen. Not thread-safe.
@@ -18,7 +19,13 @@ public final class ChartedTexts {
   private static final Pattern CRITICAL =
       Pattern.compile(
           "(?i)\\b(?:asy(?:s|stol[ei]e?)?|v(?:ent(?:ricular)?)?[-. ]*(?:fib|tach)\\w*|vf|(?<!sleep[- ])apn(?:o?ea|oe)?|cardiac arrest|code blue)\\b");
-  private static final Pattern ARREST = Pattern.compile("(?i)\\basy|fib|\\bvf|arrest|code blue");
+
+  /// The words for a cardiac arrest. A bare "fibrillation" counts unless it is called atrial.
+  private static final Pattern ARREST =
+      Pattern.compile(
+          "(?i)\\b(?:asy(?:s|stol\\w*)?|v(?:ent(?:ricular)?)?[-. ]*fib\\w*|vf\\w*"
+              + "|(?<!\\b(?:a|atrial)[-. ]{1,2})fib(?:rillat\\w*)?|defib(?:rillat(?:ed|ion))?"
+              + "|(?:cardiac |respiratory )?arrest\\w*|code blue)\\b");
 
   /// The words that a negation may span. Any other word ends it, so "no pulse asystole" does not
   /// deny the asystole.
@@ -68,21 +75,39 @@ public final class ChartedTexts {
 
   /// Whether a text mentions asystole, a ventricular arrhythmia or apnoea without negating it.
   public static boolean namesAlarm(String text) {
+    return firstAffirmed(CRITICAL, text).isPresent();
+  }
+
+  /// Whether the text of an alarm mentions a cardiac arrest without negating it.
+  public static boolean namesArrest(String alarm) {
+    return firstAffirmed(ARREST, alarm).isPresent();
+  }
+
+  /// Shortens the text of an alarm for the report. The alarm is rated by this excerpt, so if a long
+  /// note mentions an arrest only later, the excerpt starts there.
+  static String excerpt(String alarm) {
+    String beginning = Text.printable(alarm, SHOWN_CHARS);
+    if (namesArrest(beginning)) {
+      return beginning;
+    }
+    return firstAffirmed(ARREST, alarm)
+        .map(word -> "…" + Text.printable(alarm.substring(word.start()), SHOWN_CHARS))
+        .orElse(beginning);
+  }
+
+  /// Returns the first match of `terms` that the words around it don't negate.
+  private static Optional<MatchResult> firstAffirmed(Pattern terms, String text) {
     String words = text.replace('_', ' ');
-    return CRITICAL
+    return terms
         .matcher(words)
         .results()
-        .anyMatch(word ->
+        .filter(word ->
             !DENIED
                     .matcher(words)
                     .region(Math.max(0, word.start() - SHOWN_CHARS), word.start())
                     .find()
-                && !DENIED_AFTER.matcher(words).region(word.end(), words.length()).lookingAt());
-  }
-
-  /// Whether the text of an alarm indicates a cardiac arrest.
-  public static boolean namesArrest(String alarm) {
-    return ARREST.matcher(alarm.replace('_', ' ')).find();
+                && !DENIED_AFTER.matcher(words).region(word.end(), words.length()).lookingAt())
+        .findFirst();
   }
 
   void add(long micros, Cells cells, int index) {
@@ -98,7 +123,9 @@ public final class ChartedTexts {
                 alarm
                     .filter(first -> namesArrest(first.text()) || !namesArrest(cells.text(index)))
                     .map(first -> new Report.Quote(first.text(), first.cells() + 1, first.first()))
-                    .orElseGet(() -> quote(cells.text(index), 0, micros)));
+                    .orElseGet(() ->
+                        new Report.Quote(
+                            excerpt(cells.text(index)), 1, timeline.point(0, micros))));
       } else {
         seen[field] = cells.text(index);
       }

@@ -3,7 +3,6 @@ package dev.millrace.analysis.vitals;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.Template;
-import dev.millrace.base.Text;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +27,6 @@ final class Lapses {
   private static final long SLOWEST_STEP = 90 * MINUTE;
 
   private static final int MAX_WORDS = 5;
-  private static final int SHOWN_CHARS = 40;
 
   private record Span(long from, long to) {
     static final Span NONE = new Span(0, 0);
@@ -87,8 +85,8 @@ final class Lapses {
   private Report.Quote counted(Optional<Report.Quote> before, long micros, String text) {
     return before
         .map(first -> new Report.Quote(first.text(), first.cells() + 1, first.first()))
-        .orElseGet(() ->
-            new Report.Quote(Text.printable(text, SHOWN_CHARS), 1, timeline.point(0, micros)));
+        .orElseGet(
+            () -> new Report.Quote(ChartedTexts.excerpt(text), 1, timeline.point(0, micros)));
   }
 
   /// Notes the times of two consecutive values.

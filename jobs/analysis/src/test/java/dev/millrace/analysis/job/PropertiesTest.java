@@ -422,7 +422,19 @@ final class PropertiesTest {
     "no pulse asystole,3",
     "not responding cardiac arrest,3",
     "ALARM_ASYSTOLE,3",
-    "asystole: no pulse,3"
+    "asystole: no pulse,3",
+    "AFib and apnea,2",
+    "A-Fib and apnea,2",
+    "atrial fibrillation and apnea,2",
+    "cystic fibrosis with apnea,2",
+    "asymptomatic apnea,2",
+    "apnea but no VF,2",
+    "apnea without cardiac arrest,2",
+    "AFib then VFib,3",
+    "V-Tach/Fib,3",
+    "ventricular fibrillation,3",
+    "apnea then respiratory arrest,3",
+    "found unresponsive during the night round in asystole,3"
   })
   void onlyADeniedAlarmIsPassedOver(String note, int rank) {
     assertThat(
