@@ -42,7 +42,12 @@ record PutSource(String typed, Path path, boolean folder, boolean contents, Stri
     }
     DataFolderGuard.require(path);
     boolean contents =
-        typed.endsWith("/") || typed.equals(".") || typed.endsWith("..") || typed.endsWith("/.");
+        typed.endsWith("/")
+            || typed.equals(".")
+            || typed.endsWith("/.")
+            || typed.equals("..")
+            || typed.endsWith("/..")
+            || typed.endsWith(path.getFileSystem().getSeparator() + "..");
     String prefix;
     if (!target.folder()) {
       prefix = target.path() + "/";

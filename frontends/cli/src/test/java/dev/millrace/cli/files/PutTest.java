@@ -49,6 +49,14 @@ final class PutTest {
   }
 
   @Test
+  void aFolderWhoseNameEndsInTwoDotsKeepsItsName() throws IOException {
+    shell.write("data../sub/a", "1");
+    assertThat(shell.run("put", "data..", "box/named/").status()).isZero();
+    assertThat(shell.run("put", "data../sub/..", "box/parent/").status()).isZero();
+    assertThat(shell.keys("box")).containsExactly("named/data../sub/a", "parent/sub/a");
+  }
+
+  @Test
   void storesAnEmptyFileAndStandardInput() throws IOException {
     shell.write("empty", "");
     shell.input = "from a pipe".getBytes(java.nio.charset.StandardCharsets.UTF_8);
