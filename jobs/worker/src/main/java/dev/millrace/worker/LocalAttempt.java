@@ -266,8 +266,8 @@ final class LocalAttempt implements Runnable {
       why = e;
     } catch (IOException e) {
       why = failure(ErrorCode.IO_ERROR, e);
-    } catch (RuntimeException | OutOfMemoryError | StackOverflowError | LinkageError e) {
-      // A plug-in's failure must not end the worker.
+    } catch (RuntimeException | Error e) {
+      // Without a report, the job would wait for this attempt forever.
       why = failure(ErrorCode.BUG, e);
     }
     if (givenUp) {

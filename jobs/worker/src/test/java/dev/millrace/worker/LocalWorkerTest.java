@@ -34,11 +34,13 @@ import dev.millrace.testkit.SettableClock;
 import dev.millrace.testkit.TestValues;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntUnaryOperator;
@@ -106,6 +108,21 @@ final class LocalWorkerTest {
     assertThat(large.end).isNotDone();
     stop.set(true);
     assertThat(large.end.join().task()).isZero();
+  }
+
+  @Test
+  void anyErrorFailsTheTaskAndFreesItsSlot() {
+    TaskProbe broken =
+        start(
+            1,
+            (_, _, _) -> {
+              throw new AssertionError("broken");
+            });
+    assertThat(broken.end)
+        .failsWithin(Duration.ofSeconds(50))
+        .withThrowableOfType(ExecutionException.class)
+        .withMessageContaining("AssertionError: broken");
+    assertThat(start(2, (_, _, _) -> {}).end.join().task()).isZero();
   }
 
   @Test

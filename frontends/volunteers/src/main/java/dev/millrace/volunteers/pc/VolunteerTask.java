@@ -89,7 +89,7 @@ final class VolunteerTask implements TaskContext {
       Bytes state = call.run(streams.input(call.split()), streams.output(), this);
       streams.finish();
       channel.send(new Packet.Result(order.attempt(), state.toArray(), counters));
-    } catch (IOException | RuntimeException | LinkageError e) {
+    } catch (IOException | RuntimeException | Error e) {
       channel.send(
           new Packet.Failed(
               order.attempt(), Text.printable(String.valueOf(e.getMessage()), MESSAGE_CHARS)));
