@@ -178,9 +178,17 @@ final class VolunteerSession {
     if (places > 0 && parts.places().tryAcquire(places)) {
       worker = new NodeId(parts.ids().timeOrdered());
       var size = new ProxyWorkers.Size(Math.min(first.slots(), places), places);
-      Registration registration =
-          parts.host().hostVolunteer(worker, volunteer.id(), size, shared(first), grants::watching);
-      hosted = Optional.of(Registration.of(() -> parts.places().release(places), registration));
+      try {
+        Registration registration =
+            parts
+                .host()
+                .hostVolunteer(worker, volunteer.id(), size, shared(first), grants::watching);
+        hosted = Optional.of(Registration.of(() -> parts.places().release(places), registration));
+      } finally {
+        if (hosted.isEmpty()) {
+          parts.places().release(places);
+        }
+      }
     }
   }
 
