@@ -23,7 +23,8 @@ public enum Errno {
   EOVERFLOW(75),
   EILSEQ(84),
   ENOTSUP(95),
-  ESTALE(116);
+  ESTALE(116),
+  EDQUOT(122);
 
   private final int number;
 
@@ -49,6 +50,7 @@ public enum Errno {
       case INVALID_ARGUMENT, INVALID_KEY -> EINVAL;
       case TOO_LARGE -> EFBIG;
       case DISK_FULL, VOLUME_FULL -> ENOSPC;
+      case QUOTA_EXCEEDED -> EDQUOT;
       case READ_ONLY -> EROFS;
       case UNSUPPORTED -> ENOTSUP;
       default -> EIO;
