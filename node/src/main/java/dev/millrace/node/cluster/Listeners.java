@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// The addresses on which a cluster node listens. They are saved in a file in its home, so that a
 /// plain `millrace up` reuses them. The file has one line:
@@ -41,6 +42,7 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
   private static final int FIRST_FREE_PORT = 10_000;
 
   private static final int LAST_FREE_PORT = 32_000;
+  private static final int MAX_PORT = 65_535;
   private static final int TRIES = 100;
 
   /// The size of the block of ports that a process tries first. A port is chosen seconds before it
@@ -183,7 +185,10 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
   private static String read(Path file) {
     try {
       String line = Files.readString(file).strip();
-      if (!line.matches("\\S+ \\S+( ([1-5]?\\d{1,4}|6[0-5]\\d{3})){4}")) {
+      if (!line.matches("\\S+ \\S+( \\d{1,5}){4}")
+          || Stream.of(line.split(" ", -1))
+              .skip(2)
+              .anyMatch(it -> Integer.parseInt(it) > MAX_PORT)) {
         throw new MillraceException(
             ErrorCode.CONFIGURATION,
             "file " + file + ": it is damaged: remove it, and start with --listen");

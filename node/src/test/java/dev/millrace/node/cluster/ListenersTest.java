@@ -89,9 +89,11 @@ final class ListenersTest {
 
   @Test
   void aDamagedFileIsNamed() throws IOException {
-    Files.writeString(temp.resolve("listen"), "auto auto 1 2\n");
-    assertThatThrownBy(() -> choose(Optional.empty(), OptionalInt.empty()))
-        .hasMessageContaining("listen: it is damaged");
+    for (String ports : List.of("1 2", "65536 2 3 4", "1 2 3 65999", "1 2 3 99999999999")) {
+      Files.writeString(temp.resolve("listen"), "auto auto " + ports + "\n");
+      assertThatThrownBy(() -> choose(Optional.empty(), OptionalInt.empty()))
+          .hasMessageContaining("listen: it is damaged");
+    }
   }
 
   @Test
