@@ -39,6 +39,8 @@ import java.util.function.BooleanSupplier;
 /// sandbox-level   the best sandbox level that the node has had
 /// programs/       copies of files that were shipped with programs, while in use
 /// sandbox/        while sandboxed programs run
+/// kept-images/    unpacked container images, while the node is stopped
+/// network-access  present while network access is switched on in the console
 /// fuse-refused    why the last FUSE mount failed, for `health`
 /// local/          the homes of `millrace local`
 /// monitor/        the lock, the log and the further gateways of `millrace monitor`

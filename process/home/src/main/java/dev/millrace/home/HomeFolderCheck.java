@@ -16,11 +16,13 @@ import java.util.stream.Stream;
 /// Checks a folder before it becomes a home.
 public final class HomeFolderCheck {
   /// Matches the names of a [Home]'s own entries, including the suffixes of temporary and replaced
-  /// entries.
+  /// entries. The client's `outputs` and `watch` are left out: users' own folders often have those
+  /// names, and must not be mistaken for a home.
   private static final Pattern OWN =
       Pattern.compile(
           "(millrace\\.toml|home|lock|node|socket|token|keys|cluster|gateways|machines|authority\\.pem"
               + "|tls|login|known-servers|catalog|disks?|plugins|plugin-jobs|programs|sandbox|sandbox-level|local"
+              + "|login-gateways|network-access|fuse-refused|kept-images"
               + "|monitor|logs|tidied|cache|damaged|scrubbed|resumed|start|backup\\.scratch)"
               + "(\\.(new|removed|restoring|collected|copy|checkpoint|replaced-.*))?");
 

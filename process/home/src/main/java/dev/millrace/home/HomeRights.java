@@ -20,8 +20,9 @@ import java.util.function.Predicate;
 /// this check, the resulting failures would look like corruption.
 public final class HomeRights {
   /// Folders that are not checked, because wrong permissions in them can't be mistaken for
-  /// corruption.
-  private static final Set<String> LEFT_OUT = Set.of("sandbox", "programs", "plugins");
+  /// corruption. Unpacked images normally contain read-only files.
+  private static final Set<String> LEFT_OUT =
+      Set.of("sandbox", "programs", "plugins", "kept-images");
 
   /// Files that a node only reads.
   private static final Set<String> ONLY_READ = Set.of("millrace.toml", "keys/master");

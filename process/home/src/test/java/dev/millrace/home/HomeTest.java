@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -23,6 +24,17 @@ final class HomeTest {
   private final IdSource ids = new IdSource(Clock.system(), new Random(1));
 
   @TempDir Path temp;
+
+  @Test
+  void onlyTheFilesOfUsersAreReportedAsForeign() throws IOException {
+    for (String name :
+        List.of("network-access", "fuse-refused", "kept-images", "login-gateways", "notes.txt")) {
+      Files.createFile(temp.resolve(name));
+    }
+    List<String> warnings = new ArrayList<>();
+    HomeFolderCheck.prepare(temp, warnings::add);
+    assertThat(warnings).singleElement().asString().contains("other files ('notes.txt')");
+  }
 
   @Test
   void aHomeKeepsItsNode() {

@@ -74,6 +74,8 @@ final class HomeRightsTest {
   void lostAndFoundAndOtherFilesNeedNoRights() throws Exception {
     LoopDisk.run("mkdir", "-m", "700", root.home().resolve("lost+found").toString());
     Files.writeString(root.home().resolve("notes.txt"), "of root");
+    Path image = Files.createDirectories(root.home().resolve("kept-images/image"));
+    Files.writeString(image.resolve("read-only"), "in an image");
     assertThat(done(user.run("get", "lab/small")).out()).isEqualTo(SMALL);
   }
 
