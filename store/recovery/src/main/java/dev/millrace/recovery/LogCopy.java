@@ -8,6 +8,7 @@ import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -43,12 +44,14 @@ final class LogCopy {
     List<Entry> entries = new ArrayList<>();
     try (DataInputStream in = new DataInputStream(copy)) {
       while (true) {
-        long index;
-        try {
-          index = in.readLong();
-        } catch (EOFException e) {
+        byte[] first = in.readNBytes(Long.BYTES);
+        if (first.length == 0) {
           return entries;
         }
+        if (first.length < Long.BYTES) {
+          throw new EOFException("the copy ends inside the index of an entry");
+        }
+        long index = ByteBuffer.wrap(first).getLong();
         long timeMillis = in.readLong();
         int length = in.readInt();
         byte[] body = in.readNBytes(length);
