@@ -3,6 +3,7 @@ package dev.millrace.cluster.alert;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.Bytes;
+import dev.millrace.base.MillraceException;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.RecordChange;
@@ -54,6 +55,9 @@ public final class AlertDuty {
   private @Nullable Map<String, String> told;
   private boolean failing;
 
+  /// Whether `told` has changes that the catalog lacks.
+  private boolean unsaved;
+
   /// @param rules computes the active alerts, given the alerts that have already been reported
   public AlertDuty(
       Catalog catalog, AlertChannel channel, UnaryOperator<Map<String, String>> rules) {
@@ -97,6 +101,9 @@ public final class AlertDuty {
   public void step() {
     Map<String, String> known = told == null ? load() : told;
     told = known;
+    if (unsaved) {
+      save(known);
+    }
     Map<String, String> now = rules.apply(Map.copyOf(known));
     Set<String> changed = new TreeSet<>(now.keySet());
     changed.addAll(known.keySet());
@@ -142,13 +149,19 @@ public final class AlertDuty {
     return alerts;
   }
 
-  /// Records the alerts that the channel has been told about. This fails until an upgrade is
-  /// finished, in which case only this process remembers them.
+  /// Records the alerts that the channel has been told about. A failure doesn't hold back other
+  /// notices, and every step retries the save until it succeeds.
   private void save(Map<String, String> alerts) {
     StringBuilder text = new StringBuilder();
     alerts.forEach((key, sentence) -> text.append(key).append(' ').append(sentence).append('\n'));
     Bytes value = Bytes.copyOf(text.toString().getBytes(UTF_8));
-    catalog.execute(
-        new CatalogCommand.ChangeRecords(List.of(RecordChange.put(KIND, channel.name(), value))));
+    try {
+      catalog.execute(
+          new CatalogCommand.ChangeRecords(List.of(RecordChange.put(KIND, channel.name(), value))));
+      unsaved = false;
+    } catch (MillraceException e) {
+      unsaved = true;
+      DutyRun.failed(e);
+    }
   }
 }

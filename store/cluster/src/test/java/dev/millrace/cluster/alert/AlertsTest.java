@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.model.DiskId;
 import dev.millrace.model.DiskInfo;
@@ -147,6 +148,15 @@ final class AlertsTest {
     assertThat(told(duty)).isEmpty();
     freeBytes = 20;
     assertThat(told(duty)).singleElement().asString().contains("resolved");
+  }
+
+  @Test
+  void aFailedSaveIsRetriedSoThatANewLeaderRepeatsNothing() {
+    absent = true;
+    catalog.refuseNext(ErrorCode.UNAVAILABLE);
+    catalog.refuseNext(ErrorCode.UNAVAILABLE);
+    assertThat(told(newLeader())).hasSize(1);
+    assertThat(told(newLeader())).isEmpty();
   }
 
   @Test
