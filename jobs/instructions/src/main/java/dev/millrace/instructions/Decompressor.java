@@ -29,7 +29,7 @@ final class Decompressor implements Unpacker.Reader {
 
     @Override
     public void close() {
-      inflater.close();
+      inflater.end();
     }
   }
 

@@ -117,8 +117,8 @@ final class BlockDeflater implements AutoCloseable {
 
   @Override
   public void close() {
-    compressing.close();
-    storing.close();
+    compressing.end();
+    storing.end();
     probe.close();
   }
 }
