@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Turns I/O errors of local files into failures with a clear message.
 public final class LocalErrors {
+  private static final String WRITE_REMEDY = "check that it is writable and its disk is healthy";
+
   private LocalErrors() {}
 
   /// The failure of reading `path`.
@@ -24,14 +26,12 @@ public final class LocalErrors {
   public static MillraceException writing(Path path, IOException cause) {
     return readerGone(cause)
         ? BrokenPipe.of(PathNames.shown(path), cause)
-        : of(PathNames.shown(path), cause, "check that it is writable and its disk is healthy");
+        : of(PathNames.shown(path), cause, WRITE_REMEDY);
   }
 
   /// The failure of writing to a stream called `name`; [BrokenPipe] for a pipe that no one reads.
   public static MillraceException writing(String name, IOException cause) {
-    return readerGone(cause)
-        ? BrokenPipe.of(name, cause)
-        : of(name, cause, "check where the link points");
+    return readerGone(cause) ? BrokenPipe.of(name, cause) : of(name, cause, WRITE_REMEDY);
   }
 
   private static boolean readerGone(IOException cause) {

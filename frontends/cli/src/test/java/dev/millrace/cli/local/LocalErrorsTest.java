@@ -59,4 +59,11 @@ final class LocalErrorsTest {
         ErrorCode.IO_ERROR,
         "input/output error (IOException): check that it is writable and its disk is healthy");
   }
+
+  @Test
+  void aStreamGetsTheSameAdviceAsAFile() {
+    assertThat(LocalErrors.writing("standard output", new IOException("Input/output error")))
+        .hasMessage(
+            "standard output: Input/output error: check that it is writable and its disk is healthy");
+  }
 }
