@@ -44,20 +44,23 @@ public final class Passwords {
     return typed == null ? "" : new String(typed);
   }
 
-  /// Reads the first line of a stream, without its line terminator.
+  /// Reads a secret, such as a password, a token or a webhook URL, from the first line of standard
+  /// input. The line terminator is removed.
   public static String firstLine(InputStream in) {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     try {
       for (int b = in.read(); b >= 0 && b != '\n'; b = in.read()) {
         if (line.size() == MAX_BYTES) {
           throw new UsageException(
-              "the password is longer than " + MAX_BYTES + " bytes: check standard input");
+              "standard input: its first line is longer than "
+                  + MAX_BYTES
+                  + " bytes: check what you are piping to this command");
         }
         line.write(b);
       }
     } catch (IOException e) {
       throw new MillraceException(
-          ErrorCode.IO_ERROR, "standard input: " + e.getMessage() + ": send the password again", e);
+          ErrorCode.IO_ERROR, "standard input: " + e.getMessage() + ": run the command again", e);
     }
     return line.toString(UTF_8).replaceFirst("\r$", "");
   }
