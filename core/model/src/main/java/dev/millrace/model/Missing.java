@@ -49,10 +49,15 @@ public final class Missing {
 
   /// Returns NO_SUCH_KEY for a key that has no version.
   public static MillraceException object(BucketName bucket, String key) {
+    // Lookups of missing keys are common, and concatenation is faster than a formatter.
     return new MillraceException(
         ErrorCode.NO_SUCH_KEY,
-        "%s/%s: no such object: run 'millrace ls %s' to list the bucket"
-            .formatted(bucket, Text.printable(key), bucket));
+        bucket
+            + "/"
+            + Text.printable(key)
+            + ": no such object: run 'millrace ls "
+            + bucket
+            + "' to list the bucket");
   }
 
   /// Returns the exception for a reference that resolves to a delete marker: NO_SUCH_VERSION if
