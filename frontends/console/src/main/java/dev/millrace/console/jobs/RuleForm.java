@@ -99,6 +99,10 @@ public final class RuleForm {
     routes.post("/jobs/{id}/automate", request -> ofJob(request, request.path("id")).submit());
     routes.get("/rules/{name}/edit", request -> ofRule(request, request.path("name")).show());
     routes.post("/rules/{name}/edit", request -> ofRule(request, request.path("name")).submit());
+    // Pages of release 0.6 load the program's fields from this address.
+    routes.get(
+        "/files/{bucket}/rule-options",
+        request -> request.fragment("rules/options", ofFolder(request)));
     routes.get(
         "/jobs/new/rule-options",
         request -> {

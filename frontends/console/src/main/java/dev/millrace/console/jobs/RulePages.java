@@ -38,6 +38,16 @@ public final class RulePages {
     RuleForm.addTo(routes);
     routes.post("/rules/{name}/owner", RulePages::changeOwner);
     routes.get("/rules/{name}/orphans", RulePages::orphans);
+    // Pages of release 0.6 open this dialog before they post.
+    routes.get(
+        "/rules/{name}/prune",
+        request ->
+            new Confirmation(
+                    "Delete these results?",
+                    "Their input files no longer exist, so the rule can’t recreate them.",
+                    url(name(request).name()) + "/prune",
+                    "Delete results")
+                .ask(request));
     routes.post("/rules/{name}/prune", RulePages::prune);
 
     routes.get(
