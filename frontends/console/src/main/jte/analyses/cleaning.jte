@@ -1,6 +1,6 @@
 @import dev.millrace.console.analyses.RowFlow
 @import dev.millrace.console.files.Folder
-@import dev.millrace.console.frame.Prose
+@import dev.millrace.console.frame.MessageSentences
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.analyses.ResultView view
 !{var report = view.report();}
@@ -24,7 +24,7 @@
   @if(!report.warnings().isEmpty())
     <div class="card__foot stack">
       <h3>Warnings</h3>
-      <ul class="job-text">@for(var warning : report.warnings())<li>${Prose.sentence(warning)}</li>@endfor</ul>
+      <ul class="job-text">@for(var warning : report.warnings())<li>${MessageSentences.sentence(warning)}</li>@endfor</ul>
       @template.analyses.again(request = request, view = view, label = "Review import settings")
     </div>
   @endif

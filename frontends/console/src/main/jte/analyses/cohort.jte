@@ -1,4 +1,4 @@
-@import dev.millrace.analysis.cohort.Wording
+@import dev.millrace.analysis.cohort.FindingFormatter
 @import dev.millrace.console.analyses.CohortOrder
 @import dev.millrace.console.analyses.Figures
 @import dev.millrace.console.analyses.ListPages
@@ -39,7 +39,7 @@
               <span class="cohort__place"><a class="cohort__folder" href="${line.url()}">${place}</a><a class="screen-only" href="${ListPages.url(parent, "")}" aria-label="Show only ${place}" title="Show only this folder">@template.frame.icon("folder")</a></span>
             @endif
             <a class="file" id="open-${line.elementId()}" href="${line.url()}">${name}</a>
-            <small>@if(line.start().isPresent())<span>${line.shownStart()}</span>@endif <span>${line.seconds().map(Wording::duration).orElse("")}</span></small>
+            <small>@if(line.start().isPresent())<span>${line.shownStart()}</span>@endif <span>${line.seconds().map(FindingFormatter::duration).orElse("")}</span></small>
           </th>
           <td class="cohort__result">
             @template.analyses.badge(line.badge())
@@ -63,8 +63,8 @@
   <a href="${view.sortUrl("length")}">Duration</a>
   <a href="${view.sortUrl("coverage")}">Coverage</a>
 </p>
-@if(view.lines().size() > lines.size())
-  <p class="small">Showing the first ${formats.number(lines.size())} of ${formats.count(view.lines().size(), "row")}. Export the table to see them all.</p>
+@if(view.rows().size() > lines.size())
+  <p class="small">Showing the first ${formats.number(lines.size())} of ${formats.count(view.rows().size(), "row")}. Export the table to see them all.</p>
 @endif
 @if(!signs.isEmpty())
   <p class="fine-print">Each range shows the lowest and highest value, in bold if outside the limits. NEWS2 shows the highest score.@if(!view.scriptFigures().isEmpty()) Values marked “script” come from a custom script.@endif The exported table includes all vital signs and statistics.</p>

@@ -25,7 +25,7 @@
       @if(!failures.isEmpty())
         <section class="card card--padded stack" aria-labelledby="unreadable">
           <h2 id="unreadable">${formats.count(failures.size(), "file")} will fail with this template</h2>
-          <ul class="small">@for(var message : failures)<li>${dev.millrace.console.frame.Prose.withoutCommands(message)}</li>@endfor</ul>
+          <ul class="small">@for(var message : failures)<li>${dev.millrace.console.frame.MessageSentences.withoutCommands(message)}</li>@endfor</ul>
         </section>
       @endif
       @for(int i = 0; i < previews.size(); i++)

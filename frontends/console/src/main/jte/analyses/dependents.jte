@@ -1,5 +1,5 @@
 @param dev.millrace.console.frame.ConsoleRequest request
-@param dev.millrace.console.analyses.Deletions.Dependents view
+@param dev.millrace.console.analyses.AnalysisDeletions.Dependents view
 !{var count = view.results().size();}
 @template.frame.dialog(title = count == 1 ? "An analysis depends on this data" : count + " analyses depend on this data", action = view.selection().folder().url("/delete"), submit = "Delete data", danger = true, content = @`
   @template.files.selected(view.selection())

@@ -1,5 +1,5 @@
 <%-- The figures of a Holter report, and its strips. --%>
-@import dev.millrace.analysis.cohort.Wording
+@import dev.millrace.analysis.cohort.FindingFormatter
 @import dev.millrace.console.analyses.Figures
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.analyses.ResultView view
@@ -17,7 +17,7 @@
       !{var events = ecg.events().get();}
       <div><dt>Lowest rate</dt><dd class="figure">${Figures.whole(events.lowestRate().map(it -> it.value()))} <small>/min</small></dd><dd>${events.lowestRate().map(view::at).orElse("")}</dd></div>
       <div><dt>Highest rate</dt><dd class="figure">${Figures.whole(events.highestRate().map(it -> it.value()))} <small>/min</small></dd><dd>${events.highestRate().map(view::at).orElse("")}</dd></div>
-      <div><dt>Longest pause</dt><dd class="figure">${events.longestPause().map(it -> Wording.duration(it.value())).orElse("–")}</dd><dd>${events.longestPause().map(view::at).orElse("")}</dd></div>
+      <div><dt>Longest pause</dt><dd class="figure">${events.longestPause().map(it -> FindingFormatter.duration(it.value())).orElse("–")}</dd><dd>${events.longestPause().map(view::at).orElse("")}</dd></div>
       @if(ecg.samplesPerSecond() > 0)
         <div><dt>V beats</dt><dd class="figure">${formats.number(events.ventricularBeats())}</dd><dd>${Figures.share(events.ventricularBeats() / (double) Math.max(1, ecg.beats()))} of beats</dd></div>
         <div><dt>S beats</dt><dd class="figure">${formats.number(events.supraventricularBeats())}</dd><dd>${Figures.share(events.supraventricularBeats() / (double) Math.max(1, ecg.beats()))} of beats</dd></div>
@@ -40,6 +40,6 @@
     @if(ecg.samplesPerSecond() > 0)
       <p><b>N</b> is a normal beat, <b>S</b> a premature beat of normal shape, <b>V</b> a premature beat of abnormal shape, and <b>Q</b> any other beat. These labels are assigned automatically and are not a diagnosis.</p>
     @endif
-    <p>SDNN ${Figures.whole(variability.sdnnMillis())} ms. RMSSD ${Figures.whole(variability.rmssdMillis())} ms. SD1 ${Figures.whole(variability.sd1Millis())} ms. SD2 ${Figures.whole(variability.sd2Millis())} ms. pNN50 ${Figures.tenths(variability.pnn50())} %. LF/HF ${Figures.tenths(variability.lfHf())}. ${ecg.quality().map(quality -> "Intervals excluded: " + Figures.percent(quality.leftOutShare()) + ". ").orElse("")}Time without a signal: ${Wording.duration(ecg.noSignalSeconds())}.</p>
+    <p>SDNN ${Figures.whole(variability.sdnnMillis())} ms. RMSSD ${Figures.whole(variability.rmssdMillis())} ms. SD1 ${Figures.whole(variability.sd1Millis())} ms. SD2 ${Figures.whole(variability.sd2Millis())} ms. pNN50 ${Figures.tenths(variability.pnn50())} %. LF/HF ${Figures.tenths(variability.lfHf())}. ${ecg.quality().map(quality -> "Intervals excluded: " + Figures.percent(quality.leftOutShare()) + ". ").orElse("")}Time without a signal: ${FindingFormatter.duration(ecg.noSignalSeconds())}.</p>
   </div>
 </section>

@@ -1,4 +1,4 @@
-@import dev.millrace.analysis.cohort.Wording
+@import dev.millrace.analysis.cohort.FindingFormatter
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.analyses.ResultView view
 !{var events = view.events();}
@@ -21,7 +21,7 @@
         @for(var event : shown)
           <tr>
             <th scope="row">@if(charts)<button type="button" data-jump="${event.fromSeconds()}" data-seconds="${event.seconds()}" data-sign="${event.sign()}">${timeline.second(event.fromSeconds())}</button>@else${timeline.second(event.fromSeconds())}@endif</th>
-            <td class="num">${Wording.duration(event.seconds())}</td>
+            <td class="num">${FindingFormatter.duration(event.seconds())}</td>
             <td>@if(event.severity().isPresent())@template.analyses.badge(event.severity().get()) @endif${event.text()}</td>
           </tr>
         @endfor

@@ -1,6 +1,6 @@
 <%-- What a result shows besides its headline, and what keeps it from showing more. --%>
 @import dev.millrace.console.analyses.Badge
-@import dev.millrace.console.frame.Prose
+@import dev.millrace.console.frame.MessageSentences
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.analyses.ResultView view
 !{var assessment = view.assessment();}
@@ -15,14 +15,14 @@
       @for(var finding : assessment.findings())
         <li>
           <p>@template.analyses.badge(Badge.of(finding.severity()))</p>
-          <p class="job-text">${Prose.sentence(finding.text())}</p>
+          <p class="job-text">${MessageSentences.sentence(finding.text())}</p>
           @if(charts && finding.seconds().isPresent())
             <button class="button button--quiet" type="button" data-jump="${finding.seconds().get()}" data-seconds="0" data-sign="${finding.sign()}" aria-label="Show in chart: ${finding.text()}">Show in chart</button>
           @endif
         </li>
       @endfor
       @for(var obstacle : assessment.obstacles())
-        <li><p><span class="badge badge--unknown">Not judged</span></p><p class="job-text">${Prose.sentence(obstacle)}</p></li>
+        <li><p><span class="badge badge--unknown">Not judged</span></p><p class="job-text">${MessageSentences.sentence(obstacle)}</p></li>
       @endfor
     </ul>
     @if(view.outdated())

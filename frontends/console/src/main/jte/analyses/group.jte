@@ -1,5 +1,5 @@
 <%-- A card of charts. charts.js draws them, and keeps the time shown in the fields "from" and "to". --%>
-@import dev.millrace.analysis.cohort.Wording
+@import dev.millrace.analysis.cohort.FindingFormatter
 @import dev.millrace.console.analyses.Figures
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.analyses.ResultView view
@@ -10,7 +10,7 @@
   <input type="hidden" name="to" value="${group.toSeconds()}">
   <div class="card__head">
     <h2>${group.title()}</h2>
-    <p class="muted small"><span data-shown aria-live="polite"></span> of ${Wording.duration(group.toSeconds() - group.fromSeconds())}</p>
+    <p class="muted small"><span data-shown aria-live="polite"></span> of ${FindingFormatter.duration(group.toSeconds() - group.fromSeconds())}</p>
     <div class="row push">
       !{var early = group.earlyBeats(view.report());}
       @if(early.isPresent())
@@ -35,7 +35,7 @@
         @if(series.sign().isPresent())
           !{var sign = series.sign().get();}
           <p class="figure">${Figures.rounded(sign.values().mean())} <small>${chart.unit()}</small></p>
-          <p>${range}<br>${sign.gaps() == 0 ? "No gaps" : Wording.duration(sign.gapSeconds()) + " missing"}</p>
+          <p>${range}<br>${sign.gaps() == 0 ? "No gaps" : FindingFormatter.duration(sign.gapSeconds()) + " missing"}</p>
           @for(var line : Figures.burden(sign))<p>${line}</p>@endfor
         @else
           <p>${range}</p>

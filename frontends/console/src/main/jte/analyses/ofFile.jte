@@ -1,8 +1,8 @@
 <%-- The part of a file's panel that leads to its analysis. --%>
-@import dev.millrace.console.analyses.CohortLine
+@import dev.millrace.console.analyses.CohortRow
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.model.ObjectRef file
-!{var line = CohortLine.ofFile(request, file).orElse(null);}
+!{var line = CohortRow.ofFile(request, file).orElse(null);}
 @if(line != null)
   <section aria-labelledby="analysis">
     <h3 id="analysis">Analysis @template.analyses.badge(line.badge())</h3>

@@ -1,4 +1,4 @@
-@import dev.millrace.analysis.cohort.Wording
+@import dev.millrace.analysis.cohort.FindingFormatter
 @import dev.millrace.console.analyses.Figures
 @import dev.millrace.console.analyses.Histogram
 @param dev.millrace.console.analyses.ResultView view
@@ -10,7 +10,7 @@
 !{var byFour = sign.burden().flatMap(it -> it.desaturations4PerHour());}
 <div class="oximetry">
   <dl class="figures">
-    <div><dt>T90, time under 90 %</dt><dd class="figure">${oximetry.t90Minutes() > 0 ? Wording.duration(60 * oximetry.t90Minutes()) : "None"}</dd><dd>${Figures.share(oximetry.t90Share())} of the time</dd></div>
+    <div><dt>T90, time under 90 %</dt><dd class="figure">${oximetry.t90Minutes() > 0 ? FindingFormatter.duration(60 * oximetry.t90Minutes()) : "None"}</dd><dd>${Figures.share(oximetry.t90Share())} of the time</dd></div>
     <div><dt>Lowest ${name}</dt><dd class="figure">${Figures.rounded(sign.values().min())} <small>%</small></dd><dd>${sign.lowest().map(view::at).orElse("")}</dd></div>
     <div><dt>ODI 3 %</dt><dd class="figure">${Figures.tenths(byThree)} <small>per hour</small></dd><dd>${byThree.isPresent() ? "Desaturations of 3 points or more" : "Sampling rate too low"}</dd></div>
     <div><dt>ODI 4 %</dt><dd class="figure">${Figures.tenths(byFour)} <small>per hour</small></dd><dd>${byFour.isPresent() ? "Desaturations of 4 points or more" : "Sampling rate too low"}</dd></div>
@@ -35,7 +35,7 @@
           <tbody>
             @for(var bar : histogram.bars())
               @if(bar.seconds() > 0)
-                <tr><th scope="row">${bar.percent()} %</th><td class="num">${Wording.duration(bar.seconds())}</td><td class="num">${Figures.share(bar.share())}</td></tr>
+                <tr><th scope="row">${bar.percent()} %</th><td class="num">${FindingFormatter.duration(bar.seconds())}</td><td class="num">${Figures.share(bar.share())}</td></tr>
               @endif
             @endfor
           </tbody>

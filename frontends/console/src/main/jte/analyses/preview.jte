@@ -1,8 +1,8 @@
 <%-- How the columns of one table are read. A person can give each another meaning. --%>
 @import dev.millrace.console.analyses.Figures
 @param dev.millrace.console.frame.ConsoleRequest request
-@param dev.millrace.console.analyses.Plan plan
-@param dev.millrace.console.analyses.Plan.Item item
+@param dev.millrace.console.analyses.AnalysisPlan plan
+@param dev.millrace.console.analyses.AnalysisPlan.Item item
 @param boolean open
 !{var preview = item.preview().orElseThrow();}
 !{var name = request.formats().name(item.file());}
@@ -40,7 +40,7 @@
   @if(preview.moreEntries() > 0 || !preview.warnings().isEmpty())
     <ul class="card--padded small muted">
       @if(preview.moreEntries() > 0)<li>The file has ${request.formats().count(preview.moreEntries(), "more column")}.</li>@endif
-      @for(var warning : preview.warnings())<li>Note: ${dev.millrace.console.frame.Prose.withoutCommands(warning)}.</li>@endfor
+      @for(var warning : preview.warnings())<li>Note: ${dev.millrace.console.frame.MessageSentences.withoutCommands(warning)}.</li>@endfor
     </ul>
   @endif
 </details>

@@ -1,6 +1,6 @@
 <%-- One question, with an answer for all its files, and answers for single ones. --%>
 @param dev.millrace.console.frame.ConsoleRequest request
-@param dev.millrace.console.analyses.Question question
+@param dev.millrace.console.analyses.FormatQuestionField question
 @param int number
 !{var formats = request.formats();}
 !{var form = request.form();}
@@ -9,9 +9,9 @@
   <div class="stack">
     <fieldset>
       <legend>${question.title()}</legend>
-      <p>In ${formats.name(question.files().getFirst())}, ${question.doubt().question()}.${question.files().size() > 1 ? " This also applies to " + formats.count(question.files().size() - 1, "other file") + "." : ""}</p>
+      <p>In ${formats.name(question.files().getFirst())}, ${question.formatQuestion().question()}.${question.files().size() > 1 ? " This also applies to " + formats.count(question.files().size() - 1, "other file") + "." : ""}</p>
       <div class="choices">
-        @for(var choice : question.doubt().choices())
+        @for(var choice : question.formatQuestion().choices())
           <label class="choice"><input type="radio" name="${question.field()}" value="${choice.value()}" checked="${form.text(question.field()).equals(choice.value())}"><span>${choice.value()}<small>${choice.meaning()}</small></span></label>
         @endfor
       </div>
@@ -32,7 +32,7 @@
               @else
                 <select class="input" id="${field}" name="${field}">
                   <option value="">As above</option>
-                  @for(var choice : question.doubt().choices())
+                  @for(var choice : question.formatQuestion().choices())
                     <option value="${choice.value()}" selected="${form.text(field).equals(choice.value())}">${choice.value()}</option>
                   @endfor
                 </select>

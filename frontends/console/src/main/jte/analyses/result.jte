@@ -1,6 +1,6 @@
-@import dev.millrace.analysis.cohort.Wording
+@import dev.millrace.analysis.cohort.FindingFormatter
 @import dev.millrace.console.analyses.Badge
-@import dev.millrace.console.frame.Prose
+@import dev.millrace.console.frame.MessageSentences
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.analyses.ResultView view
 !{var report = view.report();}
@@ -30,11 +30,11 @@
     @if(failed && !view.replaced())
       <p class="status-line">This recording could not be analysed. <span>Your file is unchanged.</span></p>
     @else
-      <p class="status-line job-text">${Prose.sentence(assessment.headline())}</p>
+      <p class="status-line job-text">${MessageSentences.sentence(assessment.headline())}</p>
     @endif
     <div class="status__detail">
       <p>@template.analyses.badge(outcome) <b class="result__path">${view.fullName(formats)}</b></p>
-      <p>${view.period(formats)}. ${Wording.scope(assessment)} ${Wording.proposal(report).map(Prose::sentence).orElse("Template: " + report.template() + ".")}@if(seen.isPresent()) Seen by ${seen.get().user()} on ${formats.fullTime(seen.get().timeMillis())}.@endif</p>
+      <p>${view.period(formats)}. ${FindingFormatter.scope(assessment)} ${FindingFormatter.proposal(report).map(MessageSentences::sentence).orElse("Template: " + report.template() + ".")}@if(seen.isPresent()) Seen by ${seen.get().user()} on ${formats.fullTime(seen.get().timeMillis())}.@endif</p>
       <p class="fine-print">@template.analyses.notice()</p>
     </div>
   </div>
@@ -42,7 +42,7 @@
     @if(failed)
       <div class="card card--padded stack job-text">
         @if(report.doubts().isEmpty())
-          <p>${Prose.sentence(report.failure().get())}</p>
+          <p>${MessageSentences.sentence(report.failure().get())}</p>
         @endif
         @for(var doubt : report.doubts())
           <p>Millrace needs more information: ${doubt.question()}.${doubt.id().equals("clock.zone") ? " Fill in the time zone on the next page." : ""}</p>

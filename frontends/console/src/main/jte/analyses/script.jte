@@ -1,5 +1,5 @@
 @import dev.millrace.console.frame.OptionLabels
-@import dev.millrace.console.frame.Prose
+@import dev.millrace.console.frame.MessageSentences
 <%-- What a lab's own script has returned. All of it is untrusted text. --%>
 @import dev.millrace.analysis.report.ScriptReport
 @import dev.millrace.console.analyses.Badge
@@ -12,7 +12,7 @@
   <h2 id="script">Custom script</h2>
   <p class="small job-text">From ${request.formats().name(script.file().bucket() + "/" + script.file().key())}. Millrace has not checked these results.</p>
   @if(run.failure().isPresent())
-    <p class="job-text">The script failed: ${Prose.withoutTerminal(OptionLabels.ofJob(run.failure().get()))}.</p>
+    <p class="job-text">The script failed: ${MessageSentences.withoutTerminal(OptionLabels.ofJob(run.failure().get()))}.</p>
   @else
     <dl class="figures job-text">
       @for(var figure : run.figures())

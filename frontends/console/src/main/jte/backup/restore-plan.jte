@@ -2,7 +2,7 @@
 @import dev.millrace.client.operation.ChangePlan.Consequence
 @import dev.millrace.client.operation.SnapshotFileOperations.OnDifference
 @param dev.millrace.console.frame.ConsoleRequest request
-@param dev.millrace.console.backup.PutBack.Question view
+@param dev.millrace.console.backup.BackupRestoreFlow.ConfirmationDialog view
 @if(view.report().isEmpty())
   <form method="post" action="${view.action()}" hx-post="${view.action()}" hx-trigger="load delay:300ms">
     @template.files.previewFields(view.fields())

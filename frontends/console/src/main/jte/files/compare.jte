@@ -2,7 +2,7 @@
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.files.FilePages.Compared view
 !{var formats = request.formats();}
-!{var diff = view.comparison();}
+!{var diff = view.diff();}
 !{var file = diff.newer();}
 !{var folder = Folder.containing(file.bucket(), file.key().value());}
 @template.frame.layout(request = request, title = formats.name(folder.shownName(file.key())), above = folder.crumbs(request, true), actions = @`

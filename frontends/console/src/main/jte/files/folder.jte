@@ -44,7 +44,7 @@
     @endif
   </section>
   @if(view.details().isPresent())
-    @template.files.details(request = request, view = view.details().get(), back = view.url(view.query().position()))
+    @template.files.details(request = request, view = view.details().get(), back = view.url(view.query().cursor()))
   @else
     <div id="details" hidden></div>
   @endif

@@ -3,14 +3,14 @@
 @import dev.millrace.console.files.Selection
 @import dev.millrace.console.files.Listing
 @import dev.millrace.console.files.Order.Column
-@import dev.millrace.console.files.Position
+@import dev.millrace.console.files.ListingCursor
 @import dev.millrace.console.frame.Url
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.files.FolderPages.View view
 !{var folder = view.folder();}
 !{var listing = view.listing();}
 !{var order = view.query().order();}
-!{var position = view.query().position();}
+!{var position = view.query().cursor();}
 !{var formats = request.formats();}
 !{var actions = dev.millrace.console.files.Actions.of(request, folder);}
 !{var deletes = folder.allows(request.caller(), Right.DELETE);}
@@ -110,10 +110,10 @@
     @if(!view.complete())
       <nav class="row" aria-label="Pages">
         @if(!position.first())
-          <a class="button" href="${view.url(Position.FIRST)}">@template.frame.icon("left")First page</a>
+          <a class="button" href="${view.url(ListingCursor.FIRST)}">@template.frame.icon("left")First page</a>
         @endif
         @if(position.skipped() > 0)
-          <a class="button" href="${view.url(Position.ofRow(position.skipped() - 1))}" rel="prev">Previous page</a>
+          <a class="button" href="${view.url(ListingCursor.ofRow(position.skipped() - 1))}" rel="prev">Previous page</a>
         @endif
         @if(listing.next().isPresent())
           <a class="button push" href="${view.url(listing.next().get())}" rel="next">Next page@template.frame.icon("right")</a>

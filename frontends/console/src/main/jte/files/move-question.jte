@@ -1,7 +1,7 @@
 <%-- What a person must know or decide before a move. --%>
 @import dev.millrace.client.operation.MoveOperations.Outcome
 @param dev.millrace.console.frame.ConsoleRequest request
-@param dev.millrace.console.files.MoveForm.Question view
+@param dev.millrace.console.files.MoveForm.ConfirmationDialog view
 !{var plan = view.plan();}
 @template.frame.dialog(title = view.verb() + " " + request.formats().count(plan.files(), "file") + "?", action = view.action(), submit = view.verb(), content = @`
   @template.files.selected(view.selection())

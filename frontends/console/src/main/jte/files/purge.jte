@@ -1,6 +1,6 @@
 @import dev.millrace.client.operation.ChangePlan.Consequence
 @param dev.millrace.console.frame.ConsoleRequest request
-@param dev.millrace.console.files.TrashPages.Question view
+@param dev.millrace.console.files.TrashPages.ConfirmationDialog view
 !{var selection = view.selection();}
 !{var all = selection.folders().contains(selection.folder());}
 !{var what = request.formats().name(selection.firstName()) + (selection.size() == 1 ? "" : " and " + (selection.size() - 1) + " more");}

@@ -6,7 +6,7 @@
 !{var page = view.page();}
 !{var formats = request.formats();}
 !{var actions = new dev.millrace.console.files.Actions(request.caller(), java.util.Optional.empty());}
-!{var first = view.position().first() || request.query().checked("first");}
+!{var first = view.cursor().first() || request.query().checked("first");}
 @template.frame.layout(request = request, title = "Search", find = search.words(), near = search.near(), content = @`
 <div class="browser">
   <section class="browser__list" aria-labelledby="folder">
@@ -19,7 +19,7 @@
     </div>
     @template.files.filters(request, view)
     <div id="listing" data-search>
-      <a id="list-page" href="${view.url(view.position())}" hidden></a>
+      <a id="list-page" href="${view.url(view.cursor())}" hidden></a>
       <form class="stack" method="post" data-toasts>
         <p class="selection-hint" id="search-state" role="status">
           ${view.shown() == 0 ? "No matches" : view.shown() == 1 ? "1 match" : view.shown() + " matches"}${view.continues() ? " so far" : first && page.next().isEmpty() ? "" : " on this page"}.

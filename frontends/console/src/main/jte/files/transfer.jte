@@ -1,5 +1,5 @@
 @param dev.millrace.console.frame.ConsoleRequest request
-@param dev.millrace.console.files.Transfer.Dialog view
+@param dev.millrace.console.files.MoveOrCopyFlow.Dialog view
 !{var selection = view.selection();}
 !{var verb = view.moves() ? "Move" : "Copy";}
 @template.frame.dialog(title = verb + " " + (selection.size() == 1 ? request.formats().name(selection.firstName()) : selection.size() + " items"), action = selection.folder().url(view.moves() ? "/move" : "/copy"), submit = verb + " here", content = @`

@@ -1,7 +1,7 @@
 @import dev.millrace.console.files.Folder
 @import dev.millrace.console.files.Preview
 @param dev.millrace.console.frame.ConsoleRequest request
-@param dev.millrace.console.files.FilePages.Shown view
+@param dev.millrace.console.files.FilePages.VersionPreview view
 !{var file = view.file();}
 !{var folder = Folder.containing(file.bucket(), file.key().value());}
 @template.frame.layout(request = request, title = request.formats().name(folder.shownName(file.key())), above = folder.crumbs(request, true), actions = @`
@@ -12,8 +12,8 @@
 <div class="page__body">
   <div class="stack" id="viewer" data-item="${dev.millrace.console.files.Selection.item(file.bucket(), file.key().value(), false)}">
     <nav class="row" aria-label="File navigation">
-      <a class="button" href="${view.url(view.neighbours().previous())}" data-key="ArrowLeft">@template.frame.icon("left")Previous</a>
-      <a class="button" href="${view.url(view.neighbours().next())}" data-key="ArrowRight">Next@template.frame.icon("right")</a>
+      <a class="button" href="${view.url(view.adjacentFiles().previous())}" data-key="ArrowLeft">@template.frame.icon("left")Previous</a>
+      <a class="button" href="${view.url(view.adjacentFiles().next())}" data-key="ArrowRight">Next@template.frame.icon("right")</a>
       <a class="button button--quiet button--icon push" href="${view.listUrl()}" data-key="Escape" aria-label="Close preview">@template.frame.icon("close")</a>
     </nav>
     <p class="muted">

@@ -1,4 +1,4 @@
-@import dev.millrace.console.frame.Prose
+@import dev.millrace.console.frame.MessageSentences
 @import dev.millrace.console.overview.AttentionPanel
 @param dev.millrace.console.frame.ConsoleRequest request
 @param AttentionPanel view
@@ -21,7 +21,7 @@
             <p>@template.analyses.badge(AttentionPanel.badge(item))</p>
             <div class="job-text">
               <a id="open-${item.id().replace('.', '-')}" href="${AttentionPanel.url(item)}"><span class="muted">${formats.name(AttentionPanel.folder(item))}</span><b>${name}</b></a>
-              <p>${formats.text(Prose.sentence(item.text()))}</p>
+              <p>${formats.text(MessageSentences.sentence(item.text()))}</p>
             </div>
             <p class="muted small">${item.timeMillis().map(formats::time).orElse("")}</p>
             <button class="button" id="seen-${item.id().replace('.', '-')}" name="item" value="${item.id()}" aria-label="Mark as seen: ${name}">@template.frame.icon("check")Mark as seen</button>

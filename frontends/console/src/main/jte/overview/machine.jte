@@ -4,7 +4,7 @@
 @param dev.millrace.console.admin.Machine machine
 !{var formats = request.formats();}
 !{var name = view.store().name(machine.id());}
-!{var space = dev.millrace.console.overview.Space.of(machine);}
+!{var space = dev.millrace.console.overview.DiskSpace.of(machine);}
 !{var busy = machine.lost() ? 0 : Math.min(machine.slots(), view.running(machine.id()));}
 <li class="machine ${machine.lost() ? "machine--off" : ""}" id="machine-${machine.id().toString()}">
   <h3 class="job-text"><a href="/machines">${name}</a></h3>

@@ -1,5 +1,5 @@
 @param dev.millrace.console.frame.ConsoleRequest request
-@param dev.millrace.console.overview.OverviewPage.Whole view
+@param dev.millrace.console.overview.OverviewPage.FullView view
 @template.frame.layout(request = request, title = "Overview", actions = @`@template.live.state()`, content = @`
   @template.overview.state(request = request, view = view.figures(), notices = @`
     @template.overview.attention(request, view.attention())
@@ -8,8 +8,8 @@
       <div hidden hx-get="/access/public" hx-trigger="load" hx-target="this" hx-swap="outerHTML"></div>
     @endif
     <div hidden hx-get="/quota-warnings" hx-trigger="load" hx-target="this" hx-swap="outerHTML"></div>
-    @if(view.steps().isPresent())
-      @template.overview.steps(view.steps().get())
+    @if(view.checklist().isPresent())
+      @template.overview.steps(view.checklist().get())
     @endif
   `)
 `)

@@ -1,8 +1,8 @@
-@import dev.millrace.console.overview.Safety
+@import dev.millrace.console.overview.DataSafetyStatus
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.overview.OverviewPage.View view
 @param gg.jte.Content notices = null
-!{var safety = Safety.of(view.store());}
+!{var safety = DataSafetyStatus.of(view.store());}
 !{var health = view.store().health();}
 !{var administrator = request.caller().administrator();}
 !{var concerns = view.concerns(false);}

@@ -1,10 +1,10 @@
-@import dev.millrace.console.overview.FirstSteps
-@param FirstSteps steps
+@import dev.millrace.console.overview.GettingStartedChecklist
+@param GettingStartedChecklist steps
 !{var state = steps.state();}
 <section class="card first-steps" aria-labelledby="first-steps">
   <div class="row">
     <h2 id="first-steps">Getting started</h2>
-    <p class="muted">${steps.done()} of ${FirstSteps.COUNT} done</p>
+    <p class="muted">${steps.done()} of ${GettingStartedChecklist.COUNT} done</p>
     @if(state.keySaved() && !state.hidden())
       <button class="button button--quiet push" type="button" hx-post="/first-day/hide?number=${state.keyNumber()}">Dismiss</button>
     @endif

@@ -10,7 +10,7 @@
     @for(var file : files)
       !{var failure = dev.millrace.console.frame.FailureText.of(file.reason(), file.errorInfo());}
       <p>
-        <a href="${Folder.urlOf(ObjectRef.current(bucket, file.key()))}">${request.formats().name(file.key().value())}</a><br>${failure.advice().isEmpty() ? dev.millrace.console.frame.Prose.withoutCommands(file.reason()) : failure.sentences()}
+        <a href="${Folder.urlOf(ObjectRef.current(bucket, file.key()))}">${request.formats().name(file.key().value())}</a><br>${failure.advice().isEmpty() ? dev.millrace.console.frame.MessageSentences.withoutCommands(file.reason()) : failure.sentences()}
         @if(file.job().isPresent())
           (<a href="/jobs/${file.job().get().toString()}">view job</a>)
         @endif

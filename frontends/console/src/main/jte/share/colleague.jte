@@ -6,7 +6,7 @@
 <p>Your colleague will find it under Files and can read ${view.folders().isEmpty() ? "its latest version" : "everything in it, including earlier versions and deleted files"}. You can revoke access under Shared links.</p>
 @template.frame.field(label = "Name, username or email", name = "user", autofocus = true, list = "colleagues", hint = "Choose from the list, or type to find someone.")
   <datalist id="colleagues">
-    @for(var colleague : dev.millrace.console.share.ColleaguePages.colleagues(request, view))
+    @for(var colleague : dev.millrace.console.share.AccountSharePages.colleagues(request, view))
       <option value="${colleague.name()}">${colleague.fullName().orElse("")}</option>
     @endfor
   </datalist>

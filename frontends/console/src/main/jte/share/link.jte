@@ -1,7 +1,7 @@
-@import dev.millrace.console.files.Names
-@import dev.millrace.console.share.Shared
+@import dev.millrace.console.files.NaturalNameOrder
+@import dev.millrace.console.share.SharePageContent
 @param dev.millrace.console.frame.ConsoleRequest request
-@param Shared view
+@param SharePageContent view
 !{var formats = request.formats();}
 !{var about = view.about();}
 @template.share.parcel(title = formats.name(view.name()), content = @`
@@ -31,11 +31,11 @@
             <tr><th scope="col">Name</th><th class="num wide-only" scope="col">Size</th></tr>
           </thead>
           <tbody>
-            @for(String folder : Names.sorted(listing.folders(), it -> it))
-              <tr><th scope="row"><a class="file file--folder" href="${view.pageOf(folder)}">@template.frame.icon("folder")<span>${formats.name(Shared.nameOf(folder))}</span></a></th><td class="wide-only"></td></tr>
+            @for(String folder : NaturalNameOrder.sorted(listing.folders(), it -> it))
+              <tr><th scope="row"><a class="file file--folder" href="${view.pageOf(folder)}">@template.frame.icon("folder")<span>${formats.name(SharePageContent.nameOf(folder))}</span></a></th><td class="wide-only"></td></tr>
             @endfor
-            @for(var file : Names.sorted(listing.files(), it -> it.path()))
-              <tr><th scope="row"><a class="file" href="${view.downloadOf(file.path())}">@template.frame.icon("download")@if(view.thumbnailOf(file).isPresent())<img class="thumbnail" loading="lazy" src="${view.thumbnailOf(file).get()}" alt="">@endif<span>${formats.name(Shared.nameOf(file.path()))}<small aria-hidden="true">${formats.size(file.sizeBytes())}</small></span></a></th><td class="num wide-only">${formats.size(file.sizeBytes())}</td></tr>
+            @for(var file : NaturalNameOrder.sorted(listing.files(), it -> it.path()))
+              <tr><th scope="row"><a class="file" href="${view.downloadOf(file.path())}">@template.frame.icon("download")@if(view.thumbnailOf(file).isPresent())<img class="thumbnail" loading="lazy" src="${view.thumbnailOf(file).get()}" alt="">@endif<span>${formats.name(SharePageContent.nameOf(file.path()))}<small aria-hidden="true">${formats.size(file.sizeBytes())}</small></span></a></th><td class="num wide-only">${formats.size(file.sizeBytes())}</td></tr>
             @endfor
           </tbody>
         </table>

@@ -1,5 +1,5 @@
 @param dev.millrace.console.frame.ConsoleRequest request
-@param dev.millrace.console.share.Shared.Locked view
+@param dev.millrace.console.share.SharePageContent.Locked view
 @template.share.parcel(title = "Password required", content = @`
   <div>
     <h1 class="voice">Password required</h1>

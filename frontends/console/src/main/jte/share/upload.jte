@@ -1,5 +1,5 @@
 @param dev.millrace.console.frame.ConsoleRequest request
-@param dev.millrace.console.share.Shared.Upload view
+@param dev.millrace.console.share.SharePageContent.Upload view
 !{var formats = request.formats();}
 !{var files = view.allowance().mostFiles() - view.allowance().files();}
 !{var bytes = view.allowance().mostBytes() - view.allowance().bytes();}

@@ -1,5 +1,5 @@
 @param dev.millrace.console.frame.ConsoleRequest request
-@param dev.millrace.console.sql.SqlPages.Chosen view
+@param dev.millrace.console.sql.SqlPages.SelectedTables view
 @for(var table : view.tables())
   @template.sql.columns(request = request, view = table)
 @endfor

@@ -23,7 +23,7 @@ import dev.millrace.home.config.SiteConfig;
 import dev.millrace.http.Hosts;
 import dev.millrace.http.HttpLimits;
 import dev.millrace.http.Route;
-import dev.millrace.http.tls.OwnCertificate;
+import dev.millrace.http.tls.SelfSignedCertificateStore;
 import dev.millrace.http.tls.ServerCertificates;
 import dev.millrace.http.tls.ServerKey;
 import dev.millrace.model.Endpoint;
@@ -48,7 +48,7 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
   private static final Logger LOG = LoggerFactory.getLogger(ApiListener.class);
 
   private final Home home;
-  private final Place place;
+  private final Binding binding;
   private final ApiServer server;
   private final S3Listener s3;
   private final URI address;
@@ -66,7 +66,7 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
   /// @param port the port, or 0 for any free port
   /// @param member in a cluster, the node's key and its certificate chain up to the cluster's
   ///   certificate authority
-  record Place(
+  record Binding(
       String bind,
       String host,
       String advertised,
@@ -94,36 +94,36 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
   ///   it can
   ApiListener(
       Home home,
-      Place place,
+      Binding binding,
       Supplier<BearerToken> token,
       FrontendService access,
       Sandbox sandbox,
       VolunteerEndpoint volunteers,
       Supplier<Optional<String>> notReady) {
-    Site site = place.web().site();
-    warnWhenWide("api.host", place.bind(), site.plainHttp());
-    if (!place.s3Bind().equals(place.bind())) {
-      warnWhenWide("s3.host", place.s3Bind(), site.plainHttp());
+    Site site = binding.web().site();
+    warnWhenWide("api.host", binding.bind(), site.plainHttp());
+    if (!binding.s3Bind().equals(binding.bind())) {
+      warnWhenWide("s3.host", binding.s3Bind(), site.plainHttp());
     }
     this.home = home;
     this.access = access;
-    this.place = place;
-    List<String> hosts = List.of(place.host(), place.advertised());
+    this.binding = binding;
+    List<String> hosts = List.of(binding.host(), binding.advertised());
     var own =
-        new OwnCertificate(
+        new SelfSignedCertificateStore(
             home.folder().resolve("tls"),
             () ->
-                Stream.of(bind(), place.s3Bind())
+                Stream.of(bind(), binding.s3Bind())
                     .flatMap(bind -> new HostNames(bind, hosts, site).all().stream())
                     .distinct()
                     .toList(),
             Clock.system());
     this.certificates =
-        new ServerCertificates(place.web().certificate(), own, place.member().orElse(own::key));
+        new ServerCertificates(binding.web().certificate(), own, binding.member().orElse(own::key));
     var config =
         new ApiConfig(
-            place.bind(),
-            place.port(),
+            binding.bind(),
+            binding.port(),
             Optional.of(RunningNode.socket(home.folder())),
             token,
             hosts,
@@ -131,22 +131,22 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
             site,
             Optional.of(certificates));
     access.volunteers().showCertificate(certificates::fingerprint);
-    var endpoints = new GatewayEndpoints(certificates::privateChain, place.s3Address());
+    var endpoints = new GatewayEndpoints(certificates::privateChain, binding.s3Address());
     List<Route> further =
         new ArrayList<>(
-            place.web().console()
+            binding.web().console()
                 ? Console.routes(access, sandbox, endpoints, Clock.system())
                 : List.of());
     further.add(volunteers.route());
     var api = new CompletableFuture<ApiServer>();
     this.s3 =
         new S3Listener(
-            place,
+            binding,
             certificates,
             access,
             S3Config.USUAL_PORT,
             (operation, status) -> {
-              var _ = api.thenAccept(it -> it.answeredS3(operation, status));
+              var _ = api.thenAccept(it -> it.recordS3Response(operation, status));
             });
     try {
       this.server = ApiServer.start(config, access, further, notReady);
@@ -159,14 +159,14 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
       this.address =
           URI.create(
               (site.plainHttp() ? "http://" : "https://")
-                  + new Endpoint(place.host(), server.port()));
+                  + new Endpoint(binding.host(), server.port()));
       new RunningNode(ProcessHandle.current().pid(), address, Optional.of(s3.url())).publish(home);
     } catch (RuntimeException e) {
       server.close();
       s3.close();
       throw e;
     }
-    this.signIn = access.keepSignIn(home.node().toString(), place.web().signIn());
+    this.signIn = access.keepSignIn(home.node().toString(), binding.web().signIn());
     LOG.info("event=up address={} home={}", address, home.folder());
   }
 
@@ -180,12 +180,15 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
 
   /// The address that people should use for this gateway, without a final slash.
   URI publicUrl() {
-    return place.web().site().publicUrl(networkAddress.orElse(place.advertised()), server.port());
+    return binding
+        .web()
+        .site()
+        .publicUrl(networkAddress.orElse(binding.advertised()), server.port());
   }
 
   /// The address on which the API listens now.
   String bind() {
-    return networkAddress.isPresent() ? Hosts.ALL_INTERFACES : place.bind();
+    return networkAddress.isPresent() ? Hosts.ALL_INTERFACES : binding.bind();
   }
 
   String fingerprint() {
@@ -223,7 +226,7 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
   /// contains the one-time setup link. The result is empty if the catalog can't be read or doesn't
   /// support accounts yet.
   Optional<String> welcome() {
-    if (!place.web().console()) {
+    if (!binding.web().console()) {
       return Optional.of("The console is off (api.console)");
     }
     try {

@@ -94,7 +94,8 @@ final class BalancerRole implements AutoCloseable {
   /// Starts the balancer role on this node.
   ///
   /// @param programs the programs without plug-ins, so that no job can crash a balancer
-  static BalancerRole start(NodeContext context, Network network, PeerApi api, Programs programs) {
+  static BalancerRole start(
+      NodeContext context, NodeNetwork network, PeerApi api, Programs programs) {
     Membership view = network.membership();
     Peers peers = network.peers();
     Clock clock = context.clock();
@@ -179,14 +180,14 @@ final class BalancerRole implements AutoCloseable {
     closer.add(api::resign);
     closer.add(
         procedures.serve(
-            BalancerCalls.ANSWER,
+            BalancerCalls.RESULT,
             (_, position) -> {
               if (!lease.valid()) {
                 throw new MillraceException(
                     ErrorCode.UNAVAILABLE,
                     "balancer: its lease was not renewed: see 'millrace balancers'");
               }
-              return balancer.answer(position.job(), position.task());
+              return balancer.result(position.job(), position.task());
             }));
   }
 

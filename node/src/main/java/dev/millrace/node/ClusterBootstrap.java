@@ -22,7 +22,7 @@ import dev.millrace.net.member.Enrollment;
 import dev.millrace.net.member.MemberSettings;
 import dev.millrace.node.cluster.Listeners;
 import dev.millrace.volumes.Disks;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;

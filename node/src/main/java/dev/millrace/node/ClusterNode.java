@@ -34,7 +34,7 @@ import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.net.member.MemberSettings;
 import dev.millrace.net.member.Membership;
-import dev.millrace.net.member.NodeFacts;
+import dev.millrace.net.member.NodeStatusSources;
 import dev.millrace.node.cluster.BalancerClient;
 import dev.millrace.node.cluster.GatewayMillrace;
 import dev.millrace.node.cluster.Listeners;
@@ -59,9 +59,9 @@ import org.jspecify.annotations.Nullable;
 final class ClusterNode implements AutoCloseable {
   private final NodeContext context;
   private final Closer closer;
-  private final Network network;
+  private final NodeNetwork network;
   private final StorageRole storage;
-  private final Compute compute;
+  private final JobRuntime runtime;
   private final WorkerRole workers;
   private final NodeAdmin admin;
   private final PeerApi peerApi;
@@ -80,36 +80,37 @@ final class ClusterNode implements AutoCloseable {
       Closer closer) {
     this.context = context;
     this.closer = closer;
-    this.network = Network.open(context, settings, closer);
+    this.network = NodeNetwork.open(context, settings, closer);
     var clocks =
         closer.add(
             new ClockPoll(membership(), network.peers(), network.procedures(), context.clock()));
     context.clock().follow(clocks);
     closer.add(context.duties().start(Duty.CLOCKS, () -> context.clock().follow(clocks)));
     this.storage = StorageRole.open(context, network, closer);
-    this.compute =
-        closer.add(new Compute(context.home(), context.config(), context.ids(), context.clock()));
-    compute.expireCopies(context.duties());
-    compute.keepEnginesWaiting();
-    this.workers = closer.add(new WorkerRole(context, network, compute, storage.taskData()));
+    this.runtime =
+        closer.add(
+            new JobRuntime(context.home(), context.config(), context.ids(), context.clock()));
+    runtime.expireCopies(context.duties());
+    runtime.keepEnginesWaiting();
+    this.workers = closer.add(new WorkerRole(context, network, runtime, storage.taskData()));
     var tasks =
         new NodeAdmin.Tasks(
             storage.scrubber(),
             () -> Optional.ofNullable(master).ifPresent(MasterRole::verify),
             () -> atLeader(MasterRole::rotateKey),
-            compute::checkup,
-            compute.guardedSandbox(),
+            runtime::checkup,
+            runtime.guardedSandbox(),
             current -> atLeader(role -> role.ledger(current)));
     this.admin =
         new NodeAdmin(
-            context.home().node(), storage.diskSet(), storage.disks(), tasks, compute.slots());
+            context.home().node(), storage.diskSet(), storage.disks(), tasks, runtime.slots());
     this.peerApi = new PeerApi(admin);
     network.port().serveApi(peerApi);
     closer.add(
         network.procedures().serve(TransferCalls.BEING_READ, (_, chunks) -> beingRead(chunks)));
     closer.add(ClusterDuties.serve(network.procedures(), context.duties()));
     closer.add(new BandwidthMeter(network.peers(), Clock.system()).serve(network.procedures()));
-    var sampler = new ResourceSampler(compute::runningTasks);
+    var sampler = new ResourceSampler(runtime::runningTasks);
     closer.add(sampler.start(context.duties()));
     closer.add(ClusterResources.serve(network.procedures(), sampler));
     this.probes = NodeProbes.start(context, network, storage, closer);
@@ -117,9 +118,9 @@ final class ClusterNode implements AutoCloseable {
         .membership()
         .start(
             network.procedures(),
-            new NodeFacts(
-                () -> storage.usage(compute.slots()).with(clients.get()),
-                compute.equipment(),
+            new NodeStatusSources(
+                () -> storage.usage(runtime.slots()).with(clients.get()),
+                runtime.capabilities(),
                 () -> storage.routes().busy() + workers.busy(),
                 probes::problems),
             refused,
@@ -167,7 +168,7 @@ final class ClusterNode implements AutoCloseable {
         holder = new KeyHolder(context, network, storage, closer);
       }
       if (master == null && membership().isMaster()) {
-        master = new MasterRole(context, network, holder, peerApi, probes::slowness);
+        master = new MasterRole(context, network, holder, peerApi, probes::latency);
       }
       if (api == null && roles.contains(Role.GATEWAY)) {
         api = openGateway(holder);
@@ -179,7 +180,7 @@ final class ClusterNode implements AutoCloseable {
 
   private void stepBalancer(boolean candidate) {
     if (candidate && balancer == null) {
-      balancer = BalancerRole.start(context, network, peerApi, compute.builtIns());
+      balancer = BalancerRole.start(context, network, peerApi, runtime.builtIns());
     } else if (!candidate && balancer != null) {
       balancer.close();
       balancer = null;
@@ -246,7 +247,7 @@ final class ClusterNode implements AutoCloseable {
         gateway.add(
             new ApiListener(
                 context.home(),
-                new ApiListener.Place(
+                new ApiListener.Binding(
                     listeners.apiBind(),
                     host,
                     advertised,
@@ -255,7 +256,7 @@ final class ClusterNode implements AutoCloseable {
                     Optional.of(network::serverKey)),
                 keys::token,
                 service,
-                compute.guardedSandbox(),
+                runtime.guardedSandbox(),
                 volunteers,
                 notReady(new AvailabilityCheck(service.as(Caller.HOME), context.clock()))));
     volunteers.advertise(context.home().node());

@@ -16,8 +16,8 @@ import dev.millrace.recovery.ClusterCopies;
 import dev.millrace.recovery.RecoveryParts;
 import dev.millrace.recovery.RestoreSource;
 import dev.millrace.volumes.Disks;
-import dev.millrace.wire.seal.MasterKeys;
-import dev.millrace.wire.seal.RecoveryCodec;
+import dev.millrace.wire.crypto.MasterKeys;
+import dev.millrace.wire.crypto.RecoveryCodec;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -56,7 +56,8 @@ final class ClusterRestore {
       closer.add(
           new RestoreSource(master, closer.add(disks.open(false)), home.catalog()).serve(own));
       ClusterCopies copies =
-          new ClusterCopies(master.map(), master.answering(own), new RecoveryCodec(keys), forced);
+          new ClusterCopies(
+              master.map(), master.withLocalHandlers(own), new RecoveryCodec(keys), forced);
 
       closer.add(() -> FolderTree.remove(scratch));
       Disks collected = closer.add(disks.scratch(scratch));

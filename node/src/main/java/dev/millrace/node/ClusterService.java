@@ -8,7 +8,7 @@ import dev.millrace.cli.command.Terminal;
 import dev.millrace.home.Home;
 import dev.millrace.home.log.LogSetup;
 import dev.millrace.model.cluster.Role;
-import dev.millrace.monitor.Detached;
+import dev.millrace.monitor.BackgroundNodeStarter;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -82,7 +82,7 @@ final class ClusterService {
         told = true;
         UpService.say(
             terminal,
-            Detached.WAITING_LINE
+            BackgroundNodeStarter.WAITING_LINE
                 + node.membership().map().with(Role.MASTER).stream()
                     .map(master -> master.addresses().control().toString())
                     .collect(Collectors.joining(", "))

@@ -136,11 +136,11 @@ public final class ClusterTraining {
     return await(() -> RunningNode.find(home));
   }
 
-  static <T> T await(Supplier<Optional<T>> answer) {
-    Optional<T> found = answer.get();
+  static <T> T await(Supplier<Optional<T>> response) {
+    Optional<T> found = response.get();
     for (int pauses = 0; found.isEmpty() && pauses < MAX_PAUSES; pauses++) {
       Waits.pause("training", PAUSE);
-      found = answer.get();
+      found = response.get();
     }
     return found.orElseThrow();
   }

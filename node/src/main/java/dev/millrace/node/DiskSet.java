@@ -9,7 +9,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.raft.CatalogFolder;
 import dev.millrace.home.Home;
 import dev.millrace.home.HomeDisks;
-import dev.millrace.home.HomeRights;
+import dev.millrace.home.HomePermissions;
 import dev.millrace.home.config.NodeConfig;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.storage.VolumeMerge;
@@ -60,7 +60,7 @@ final class DiskSet {
       for (Path folder : HomeDisks.folders(home, config.disks())) {
         boolean own = folder.equals(home.firstDisk());
         if (!own && Files.isDirectory(folder)) {
-          HomeRights.check(folder); // the home's own disk was checked with the home
+          HomePermissions.check(folder); // the home's own disk was checked with the home
         }
         if (own ? firstStart : !known.contains(folder)) {
           stores.add(DiskStore.openOrCreate(folder, home.node(), options, ids, clock));
@@ -172,7 +172,8 @@ final class DiskSet {
                 .formatted(folder));
       }
       return use(
-          disks, DiskStore.openOrCreate(HomeDisks.made(path), home.node(), options(), ids, clock));
+          disks,
+          DiskStore.openOrCreate(HomeDisks.createFolder(path), home.node(), options(), ids, clock));
     }
     disks.noteAbsent(folder);
     return use(

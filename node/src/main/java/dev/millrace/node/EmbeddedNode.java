@@ -21,9 +21,9 @@ import dev.millrace.client.operation.DutyOperations;
 import dev.millrace.client.operation.EventOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.cluster.alert.AlertChannel;
-import dev.millrace.cluster.alert.AlertDuty;
+import dev.millrace.cluster.alert.AlertNotifier;
 import dev.millrace.cluster.resources.ResourceSampler;
-import dev.millrace.content.SealedContentStore;
+import dev.millrace.content.EncryptedContentStore;
 import dev.millrace.facade.FrontendService;
 import dev.millrace.files.FileUses;
 import dev.millrace.gateway.HostNames;
@@ -45,14 +45,14 @@ import dev.millrace.net.VolumeLeases;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.records.Records;
 import dev.millrace.recovery.CatalogCopier;
-import dev.millrace.rights.guard.HomeCommand;
+import dev.millrace.rights.guard.LocalCommandAccess;
 import dev.millrace.sandbox.Sandbox;
 import dev.millrace.storage.LocalStorageNodes;
 import dev.millrace.storage.StorageNode;
 import dev.millrace.storage.maintenance.SoleWriter;
 import dev.millrace.volumes.Disks;
 import dev.millrace.volunteers.VolunteerEndpoint;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -77,7 +77,7 @@ public final class EmbeddedNode implements Millrace {
   private final NodeConfig config;
   private final Closer closer;
   private final Duties duties;
-  private final Compute compute;
+  private final JobRuntime runtime;
   private final ResourceSampler sampler;
   private final ServiceAssembly assembly;
   private final Jobs jobs;
@@ -145,9 +145,9 @@ public final class EmbeddedNode implements Millrace {
     this.health =
         closer.add(new MachineHealth(home, disks, nodes, catalog, raft::lastMillis, keys, duties));
     VolumeLeases leases = health.leases();
-    SealedContentStore content =
-        new SealedContentStore(
-            catalog, nodes, leases, keys, ids, Clock.system(), SealedContentStore.newPool());
+    EncryptedContentStore content =
+        new EncryptedContentStore(
+            catalog, nodes, leases, keys, ids, Clock.system(), EncryptedContentStore.newPool());
     SystemBuckets.ensure(catalog, SYSTEM_POLICY);
     HomeTime time = clock.homeTime();
     var places = new CatalogCopier.Places(raft, raft, content, ids);
@@ -158,11 +158,11 @@ public final class EmbeddedNode implements Millrace {
     var maintenance = new NodeMaintenance(parts, config, duties, ids);
     health.follow(maintenance.scrubber());
     closer.add(() -> maintenance.lastRound(new SoleWriter()));
-    this.compute = closer.add(new Compute(home, config, ids, clock));
-    compute.expireCopies(duties);
-    this.sampler = new ResourceSampler(compute::runningTasks);
-    ResumeRule inFlight = compute.resumeRule();
-    Compute.Local local = compute.start(catalog, content, closer);
+    this.runtime = closer.add(new JobRuntime(home, config, ids, clock));
+    runtime.expireCopies(duties);
+    this.sampler = new ResourceSampler(runtime::runningTasks);
+    ResumeRule inFlight = runtime.resumeRule();
+    JobRuntime.Local local = runtime.start(catalog, content, closer);
     Balancer balancer = local.balancer();
     var store = new ServiceAssembly.Store(catalog, content, leases, keys);
     this.assembly = new ServiceAssembly(store, config, ids, duties);
@@ -172,7 +172,7 @@ public final class EmbeddedNode implements Millrace {
     this.jobs = balancer;
     this.records = catalog;
     // Audit log entries bypass the change counter, or every read would trigger a catalog copy.
-    this.forCommand = () -> new HomeCommand(this, raft, ids, clock);
+    this.forCommand = () -> new LocalCommandAccess(this, raft, ids, clock);
     this.backups = closer.add(new MachineBackups(home, raft, store, content, config, ids, duties));
     this.admin =
         new NodeAdmin(
@@ -183,10 +183,10 @@ public final class EmbeddedNode implements Millrace {
                 maintenance.scrubber(),
                 raft::verify,
                 new KeyRotationTask(catalog, keys, keys::addKey)::run,
-                compute::checkup,
-                compute.guardedSandbox(),
+                runtime::checkup,
+                runtime.guardedSandbox(),
                 health::report),
-            compute.slots());
+            runtime.slots());
   }
 
   private static NetworkSwitch networkSwitch(Home home, NodeConfig config) {
@@ -352,7 +352,7 @@ public final class EmbeddedNode implements Millrace {
 
   /// Returns the sandbox, guarded against a downgrade of its isolation level.
   public Sandbox sandbox() {
-    return compute.guardedSandbox();
+    return runtime.guardedSandbox();
   }
 
   @Override
@@ -392,13 +392,13 @@ public final class EmbeddedNode implements Millrace {
   /// alerts. They run until the returned registration is closed.
   Registration startDuties() {
     running = true;
-    compute.keepEnginesWaiting();
+    runtime.keepEnginesWaiting();
     return Registration.of(
         health.start(),
         sampler.start(duties),
         backups.startSchedule(),
         eventSender().start(),
-        AlertDuty.start(
+        AlertNotifier.start(
             records,
             this::alertChannels,
             alertRules(),

@@ -3,7 +3,7 @@ package dev.millrace.node;
 import dev.millrace.analyses.FileAnalyses;
 import dev.millrace.analyses.FindingMessages;
 import dev.millrace.cluster.alert.AlertChannel;
-import dev.millrace.cluster.alert.AlertDuty;
+import dev.millrace.cluster.alert.AlertNotifier;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import dev.millrace.rules.RuleRecords;
@@ -16,7 +16,7 @@ final class FindingAlerts {
   private FindingAlerts() {}
 
   /// Returns the outbox that sends pending findings to each of the given channels.
-  static AlertDuty.Outbox of(Catalog catalog, List<AlertChannel> channels) {
+  static AlertNotifier.Outbox of(Catalog catalog, List<AlertChannel> channels) {
     var messages =
         new FindingMessages(
             new FileAnalyses(catalog), new RuleRecords(new Records(catalog))::findings);

@@ -88,7 +88,7 @@ public final class HomeAccess implements NodeAccess {
   @Override
   public <T> Optional<T> atMember(Path home, Function<Admin, T> call) {
     return Files.exists(home.resolve(GatewayList.NAME)) && Enrollment.isMember(Home.cluster(home))
-        ? Optional.of(OwnDataPort.call(home, clock, call))
+        ? Optional.of(LocalDataPortClient.call(home, clock, call))
         : Optional.empty();
   }
 

@@ -34,7 +34,7 @@ import dev.millrace.storage.LocalStorageNodes;
 import dev.millrace.storage.StorageNode;
 import dev.millrace.storage.StorageVolumes;
 import dev.millrace.volumes.Disks;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -86,7 +86,7 @@ final class HomeBackupReader implements BackupReader {
     MasterKeys keys =
         Stream.of(home.resolve(GatewayDiscovery.LOCAL).resolve("1"), home)
             .flatMap(folder -> HomeKeys.find(folder, new SecureRandom()).stream())
-            .filter(it -> TargetSecrets.opens(sealed, it))
+            .filter(it -> TargetSecrets.canDecrypt(sealed, it))
             .findFirst()
             .orElseThrow(() ->
                 new MillraceException(
@@ -169,7 +169,7 @@ final class HomeBackupReader implements BackupReader {
                 new StorageVolumes(home.node(), disks, nodes, _ -> false), nodes);
         report =
             restore.into(
-                new StoreRestore.Place(
+                new StoreRestore.Destination(
                     CatalogConfig.embedded(catalog, home.node(), clock, ids),
                     home.masterKeys(),
                     cluster ? Optional.empty() : Optional.of(local),

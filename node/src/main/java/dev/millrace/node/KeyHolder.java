@@ -4,8 +4,8 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.cluster.KeyRegister;
+import dev.millrace.content.EncryptedContentStore;
 import dev.millrace.content.LocalFiles;
-import dev.millrace.content.SealedContentStore;
 import dev.millrace.content.erased.ErasedList;
 import dev.millrace.content.keys.JobKeyServer;
 import dev.millrace.erase.EraseParts;
@@ -18,7 +18,7 @@ import dev.millrace.model.StoredVersion;
 import dev.millrace.net.CachedBuckets;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.ClusterView;
-import dev.millrace.net.Term;
+import dev.millrace.net.LeadershipTerm;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.net.peer.Peers;
 import dev.millrace.net.peer.RemoteCatalog;
@@ -28,7 +28,7 @@ import dev.millrace.node.cluster.ClusterKeys;
 import dev.millrace.recovery.AnyNodeChunks;
 import dev.millrace.recovery.DiskCatalog;
 import dev.millrace.recovery.LostFiles;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.ObjLongConsumer;
@@ -37,21 +37,21 @@ import java.util.function.ObjLongConsumer;
 /// gateways have a key holder. Thread-safe.
 final class KeyHolder {
   private final NodeContext context;
-  private final Network network;
+  private final NodeNetwork network;
   private final StorageRole storage;
   private final Path tokenFile;
   private final MasterKeys keys;
   private final ClusterKeys shared;
   private final RemoteCatalog catalog;
   private final VolumeLeases leases;
-  private final SealedContentStore content;
+  private final EncryptedContentStore content;
   private volatile BearerToken token;
 
   /// Opens the master keys, fetching them from the leader if the home has none.
   ///
   /// @throws dev.millrace.base.MillraceException UNAVAILABLE or TIMEOUT if the leader is needed but
   ///   can't be reached. In that case nothing has been started
-  KeyHolder(NodeContext context, Network network, StorageRole storage, Closer closer) {
+  KeyHolder(NodeContext context, NodeNetwork network, StorageRole storage, Closer closer) {
     ClusterView view = network.membership();
     this.context = context;
     this.network = network;
@@ -64,7 +64,7 @@ final class KeyHolder {
     this.catalog = closer.add(new RemoteCatalog(view, network.peers(), context.ids()));
     this.leases = new RemoteLeases(view, network.peers(), Clock.system());
     this.content =
-        new SealedContentStore(
+        new EncryptedContentStore(
             new CachedBuckets(catalog, context.clock()),
             storage.nodes(),
             leases,
@@ -110,17 +110,17 @@ final class KeyHolder {
     return new TokenSecret(ofMasters, masterKey, keys.chunkTokenSalt(masterKey));
   }
 
-  KeyRotationTask rotation(Term term, KeyRegister register) {
+  KeyRotationTask rotation(LeadershipTerm term, KeyRegister register) {
     return new KeyRotationTask(term.catalog(), keys, () -> shared.rotate(register));
   }
 
   /// Creates the server that gives workers their job keys during a leader's term.
   ///
   /// @param primary throws unless the given node is the primary balancer with the given epoch
-  JobKeyServer jobKeyServer(Term term, ObjLongConsumer<NodeId> primary) {
+  JobKeyServer jobKeyServer(LeadershipTerm term, ObjLongConsumer<NodeId> primary) {
     var secrets =
         new JobKeyServer.Secrets(
-            keys, network.membership().sessionListener()::seal, context.random());
+            keys, network.membership().sessionListener()::cipher, context.random());
     return new JobKeyServer(
         term.catalog(),
         secrets,
@@ -140,7 +140,7 @@ final class KeyHolder {
     AnyNodeChunks chunks = new AnyNodeChunks(network.membership(), network.peers());
     Catalog volumes = new DiskCatalog(chunks.node());
     var lost =
-        new SealedContentStore(
+        new EncryptedContentStore(
             volumes,
             _ -> chunks,
             leases,
@@ -165,7 +165,7 @@ final class KeyHolder {
     return leases;
   }
 
-  SealedContentStore content() {
+  EncryptedContentStore content() {
     return content;
   }
 }

@@ -9,7 +9,7 @@ import dev.millrace.model.catalog.CatalogCommand.Rewrap;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -8,7 +8,7 @@ import dev.millrace.backup.files.FileRestore;
 import dev.millrace.backup.snapshot.SnapshotWriter;
 import dev.millrace.base.IdSource;
 import dev.millrace.catalog.CatalogBackup;
-import dev.millrace.content.SealedContentStore;
+import dev.millrace.content.EncryptedContentStore;
 import dev.millrace.home.Home;
 import dev.millrace.home.HomeDisks;
 import dev.millrace.home.config.NodeConfig;
@@ -34,7 +34,7 @@ final class MachineBackups implements AutoCloseable {
       Home home,
       CatalogBackup checkpoints,
       ServiceAssembly.Store store,
-      SealedContentStore content,
+      EncryptedContentStore content,
       NodeConfig config,
       IdSource ids,
       Duties duties) {
@@ -48,7 +48,7 @@ final class MachineBackups implements AutoCloseable {
                     new SnapshotWriter.Source(
                         store.catalog(),
                         checkpoints::exportCheckpoint,
-                        content.transfers().sealedChunks(),
+                        content.transfers().encryptedChunks(),
                         store.keys(),
                         duties.clock(),
                         config.storeSettings()),

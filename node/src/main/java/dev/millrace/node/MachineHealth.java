@@ -18,14 +18,14 @@ import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.net.duty.DutyRun;
 import dev.millrace.net.storage.DiskThreads;
-import dev.millrace.rights.volunteers.DoubtedResults;
+import dev.millrace.rights.volunteers.UnverifiedResultSearch;
 import dev.millrace.storage.DiskLosses;
 import dev.millrace.storage.StorageVolumes;
 import dev.millrace.storage.maintenance.Scrubber;
 import dev.millrace.volumes.Disks;
 import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.crypto.MasterKeys;
 import dev.millrace.wire.member.LocalProblems;
-import dev.millrace.wire.seal.MasterKeys;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,7 @@ final class MachineHealth implements AutoCloseable {
   private final DiskLosses losses;
   private final MachineLedger ledger;
   private final NodeId node;
-  private final FuseRefusal fuseRefusal;
+  private final FuseMountFailure mountFailure;
   private final Duties duties;
   private final StoreHealth store;
   private final VolumeLeases leases;
@@ -58,7 +58,7 @@ final class MachineHealth implements AutoCloseable {
       Duties duties) {
     Clock clock = duties.clock();
     this.node = home.node();
-    this.fuseRefusal = new FuseRefusal(home);
+    this.mountFailure = new FuseMountFailure(home);
     this.duties = duties;
     var volumes = new StorageVolumes(home.node(), disks, nodes, volume -> overdue.test(volume));
     this.ledger = new MachineLedger(catalog, catalog::changes, volumes, clock);
@@ -67,7 +67,7 @@ final class MachineHealth implements AutoCloseable {
         new StoreHealth(
             catalog,
             keys,
-            new DoubtedResults(catalog),
+            new UnverifiedResultSearch(catalog),
             this::duties,
             peakMillis,
             FeatureFormat::newest,
@@ -91,7 +91,7 @@ final class MachineHealth implements AutoCloseable {
     DiskThreads.run(losses::save);
     LedgerReport report = store.addTo(ledger.report(current), current);
     Stream<Problem> ofFuse =
-        DiskThreads.call(fuseRefusal::read).stream()
+        DiskThreads.call(mountFailure::read).stream()
             .map(why -> LocalProblems.unencryptedInputs("this machine", why));
     return new LedgerReport(
         report.redundancy(), Stream.concat(report.problems().stream(), ofFuse).toList());

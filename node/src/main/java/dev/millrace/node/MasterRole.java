@@ -8,17 +8,17 @@ import dev.millrace.backup.snapshot.SnapshotWriter;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.catalog.raft.ReplicatedCatalog;
-import dev.millrace.catalog.raft.Replication;
+import dev.millrace.catalog.raft.ReplicationSettings;
 import dev.millrace.client.Admin.KeyRotation;
-import dev.millrace.cluster.alert.AlertDuty;
+import dev.millrace.cluster.alert.AlertNotifier;
 import dev.millrace.cluster.alert.AlertRules;
 import dev.millrace.cluster.duty.ClusterDuties;
 import dev.millrace.cluster.lease.BalancerController;
 import dev.millrace.cluster.lease.MonitorController;
 import dev.millrace.cluster.member.NodeController;
 import dev.millrace.cluster.popular.PopularFiles;
+import dev.millrace.cluster.volume.ChunkReplacementBarrier;
 import dev.millrace.cluster.volume.RepairSettings;
-import dev.millrace.cluster.volume.Replacements;
 import dev.millrace.cluster.volume.VolumeController;
 import dev.millrace.content.ChunkRewriter;
 import dev.millrace.erase.PendingErasures;
@@ -31,18 +31,18 @@ import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.monitoring.alerts.StoredAlertSettings;
 import dev.millrace.monitoring.events.EventSender;
+import dev.millrace.net.LeadershipTerm;
 import dev.millrace.net.Registration;
-import dev.millrace.net.Slowness;
-import dev.millrace.net.Term;
+import dev.millrace.net.WriteLatency;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.net.member.Membership;
 import dev.millrace.net.peer.Procedures;
-import dev.millrace.net.storage.LeaseDuty;
+import dev.millrace.net.storage.LeaseAndTokenService;
 import dev.millrace.node.cluster.LeaderAdmin;
 import dev.millrace.records.Records;
 import dev.millrace.recovery.CatalogCopier;
-import dev.millrace.rights.volunteers.DoubtedResults;
+import dev.millrace.rights.volunteers.UnverifiedResultSearch;
 import dev.millrace.wire.FeatureFormat;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +63,7 @@ final class MasterRole implements AutoCloseable {
           true);
 
   private final NodeContext context;
-  private final Network network;
+  private final NodeNetwork network;
   private final KeyHolder holder;
 
   private final PeerApi api;
@@ -82,7 +82,8 @@ final class MasterRole implements AutoCloseable {
   private volatile @Nullable StoreHealth health;
 
   /// A term whose commands are counted, so that the catalog is copied only when it has changed.
-  private record CountedTerm(Term term, CountedCatalog catalog) implements Term {
+  private record CountedTerm(LeadershipTerm term, CountedCatalog catalog)
+      implements LeadershipTerm {
     @Override
     public long lineage() {
       return term.lineage();
@@ -111,10 +112,10 @@ final class MasterRole implements AutoCloseable {
 
   MasterRole(
       NodeContext context,
-      Network network,
+      NodeNetwork network,
       KeyHolder holder,
       PeerApi api,
-      Supplier<Slowness> slowness) {
+      Supplier<WriteLatency> latency) {
     this.context = context;
     this.network = network;
     this.holder = holder;
@@ -122,13 +123,13 @@ final class MasterRole implements AutoCloseable {
     this.api = api;
     Membership membership = network.membership();
     var replication =
-        new Replication(
+        new ReplicationSettings(
             context.listeners().bind(),
             context.listeners().addresses(),
             context.config().cluster().electionTimeout(),
             membership.ownKey(),
             membership.mastersTrust(),
-            slowness);
+            latency);
     this.raft =
         ReplicatedCatalog.open(
             context.catalog(), replication, membership, network.peers(), network.procedures());
@@ -158,7 +159,7 @@ final class MasterRole implements AutoCloseable {
         new SnapshotWriter.Source(
             holder.catalog(),
             raft::exportCurrent,
-            holder.content().transfers().sealedChunks(),
+            holder.content().transfers().encryptedChunks(),
             holder.masterKeys(),
             context.clock(),
             context.config().storeSettings());
@@ -177,7 +178,7 @@ final class MasterRole implements AutoCloseable {
                     context.ids(),
                     context.clock()),
                 raft::storedFormat,
-                () -> Optional.ofNullable(controller).map(VolumeController::filling),
+                () -> Optional.ofNullable(controller).map(VolumeController::restorer),
                 context.duties()));
     return Registration.of(master::close, ClusterBackupMasters.serve(master, network.procedures()));
   }
@@ -199,7 +200,7 @@ final class MasterRole implements AutoCloseable {
     context.home().raiseFormat(raft.storedFormat());
   }
 
-  private Registration lead(Term begun) {
+  private Registration lead(LeadershipTerm begun) {
     Closer parts = new Closer();
     try {
       // Tasks that use the disk are stopped last, so that a hung disk can't keep the other tasks
@@ -210,15 +211,15 @@ final class MasterRole implements AutoCloseable {
       context.ids().startAfter(raft.lastId());
       HomeTime time = context.clock().homeTime();
       CatalogCopier copier = copier(term, time);
-      DoubtedResults results = new DoubtedResults(term.catalog());
-      parts.add(duties.start(Duty.DOUBTED_RESULTS, results::step));
+      UnverifiedResultSearch search = new UnverifiedResultSearch(term.catalog());
+      parts.add(duties.start(Duty.DOUBTED_RESULTS, search::step));
       var reports = new ClusterDuties(network.membership(), network.peers());
       parts.add(reports.start(duties));
       var store =
           new StoreHealth(
               begun.catalog(),
               holder.masterKeys(),
-              results,
+              search,
               () -> reports.lastHeard(duties),
               term::appliedMillis,
               raft::storedFormat,
@@ -248,7 +249,7 @@ final class MasterRole implements AutoCloseable {
       parts.add(new EventSender(term.catalog(), holder.masterKeys(), duties).start());
 
       parts.add(
-          AlertDuty.start(
+          AlertNotifier.start(
               begun.catalog(),
               alerts::current,
               store.alerts(told -> AlertRules.ofCluster(admin.status().orElseThrow(), told)),
@@ -269,7 +270,10 @@ final class MasterRole implements AutoCloseable {
 
   /// Starts the leader's duties for members, keys, volumes, monitors and balancers.
   private LeaderAdmin keepCluster(
-      Term term, CatalogCopier copier, Supplier<List<Problem>> moreProblems, Closer parts) {
+      LeadershipTerm term,
+      CatalogCopier copier,
+      Supplier<List<Problem>> moreProblems,
+      Closer parts) {
     ClusterConfig config = context.config().cluster();
     Membership membership = network.membership();
     Procedures procedures = network.procedures();
@@ -292,7 +296,7 @@ final class MasterRole implements AutoCloseable {
     parts.add(() -> controller = null);
     Bytes secret = membership.tokenSecret();
     parts.add(
-        new LeaseDuty(
+        new LeaseAndTokenService(
             term,
             membership,
             volumes,
@@ -320,8 +324,10 @@ final class MasterRole implements AutoCloseable {
         moreProblems);
   }
 
-  private Registration rewriteChunks(Term term, VolumeController volumes, CatalogCopier copier) {
-    Replacements replacements = new Replacements(term, raft.voters()::list, volumes);
+  private Registration rewriteChunks(
+      LeadershipTerm term, VolumeController volumes, CatalogCopier copier) {
+    ChunkReplacementBarrier replacementBarrier =
+        new ChunkReplacementBarrier(term, raft.voters()::list, volumes);
     ChunkRewriter rewriter =
         new ChunkRewriter(
             term.catalog(),
@@ -331,13 +337,14 @@ final class MasterRole implements AutoCloseable {
             context.clock(),
             old -> {
               copier.expedite();
-              replacements.awaitMasters(old);
+              replacementBarrier.awaitMasters(old);
             });
     return context
         .duties()
         .start(
             Duty.REWRITES,
-            () -> rewriter.step(() -> replacements.allowed() ? volumes.displaced() : Map.of()));
+            () ->
+                rewriter.step(() -> replacementBarrier.allowed() ? volumes.displaced() : Map.of()));
   }
 
   private CatalogCopier copier(CountedTerm term, HomeTime time) {

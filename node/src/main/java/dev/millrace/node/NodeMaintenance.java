@@ -1,12 +1,12 @@
 package dev.millrace.node;
 
-import dev.millrace.balancer.Retention;
+import dev.millrace.balancer.JobCleanup;
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cluster.VolumePlacement;
 import dev.millrace.content.ContentStore;
-import dev.millrace.content.SealedContentStore;
+import dev.millrace.content.EncryptedContentStore;
 import dev.millrace.erase.EraseParts;
 import dev.millrace.erase.PendingErasures;
 import dev.millrace.erase.ShippedFolders;
@@ -37,7 +37,7 @@ import dev.millrace.storage.maintenance.OrphanSweep;
 import dev.millrace.storage.maintenance.Scrubber;
 import dev.millrace.storage.maintenance.SoleWriter;
 import dev.millrace.volumes.Disks;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -65,7 +65,7 @@ final class NodeMaintenance {
       StorageNodes nodes,
       CountedCatalog catalog,
       Catalog own,
-      SealedContentStore content,
+      EncryptedContentStore content,
       MasterKeys keys,
       CatalogCopier copier) {}
 
@@ -105,7 +105,7 @@ final class NodeMaintenance {
             new GarbageCollector(
                 parts.catalog(),
                 parts.nodes(),
-                GarbageHold.around(
+                GarbageHold.wrap(
                     parts.content().transfers().activeReads(), parts.catalog(), this::isFull),
                 clock),
             new OrphanSweep(
@@ -146,7 +146,7 @@ final class NodeMaintenance {
         duties.start(
             Duty.LIFECYCLE, new LifecycleExpiry(catalog, time, ids, Duty.lifecycleDay())::step),
         duties.startOnCatalogChange(
-            Duty.JOB_INDEX, new Retention(catalog, time, config.keepResults())::indexJobs),
+            Duty.JOB_INDEX, new JobCleanup(catalog, time, config.keepResults())::indexJobs),
         duties.startOnCatalogChange(Duty.AUDIT_CHAIN, new AuditChain(new Records(catalog))::extend),
         duties.startOnCatalogChange(Duty.QUOTA_COUNT, new StoredQuotas(catalog)::finishCounting),
         duties.start(Duty.EXPIRY, () -> expire(catalog, time, config, ids)),
@@ -166,7 +166,7 @@ final class NodeMaintenance {
     Supplier<Set<VersionId>> inUse =
         () ->
             Stream.concat(
-                    new Retention(catalog, time, period).inputsInUse().stream(),
+                    new JobCleanup(catalog, time, period).inputsInUse().stream(),
                     new RuleRecords(new Records(catalog)).shippedFiles())
                 .collect(Collectors.toSet());
     return new Expiry(catalog, time, ids, period, inUse).step();
@@ -174,9 +174,9 @@ final class NodeMaintenance {
 
   private static void retain(Catalog catalog, HomeTime time, NodeConfig config, IdSource ids) {
 
-    var retention = new Retention(catalog, time, config.keepResults());
+    var cleanup = new JobCleanup(catalog, time, config.keepResults());
 
-    var _ = retention.step(!expire(catalog, time, config, ids));
+    var _ = cleanup.step(!expire(catalog, time, config, ids));
     var records = new Records(catalog);
     var _ = new AuditExpiry(records, Audit.shortLived(records, time, ids), time).step();
   }
@@ -211,7 +211,8 @@ final class NodeMaintenance {
   private void finishRound(SoleWriter proof, Catalog own) {
     boolean daily = parts.time().dailyIsDue();
     boolean changed = daily || parts.catalog().changes() > 0;
-    runIf(daily, Duty.JOB_INDEX, new Retention(own, parts.time(), config.keepResults())::indexJobs);
+    runIf(
+        daily, Duty.JOB_INDEX, new JobCleanup(own, parts.time(), config.keepResults())::indexJobs);
     boolean retained = runIf(daily, Duty.RETENTION, () -> retain(own, parts.time(), config, ids));
     boolean swept =
         runIf(

@@ -1,11 +1,11 @@
 package dev.millrace.node;
 
-import dev.millrace.cluster.bandwidth.LineProbe;
+import dev.millrace.cluster.bandwidth.NetworkLinkProbe;
 import dev.millrace.cluster.bandwidth.TrafficCounter;
 import dev.millrace.cluster.member.DiskProbe;
 import dev.millrace.home.Home;
 import dev.millrace.home.log.LogSetup;
-import dev.millrace.net.Slowness;
+import dev.millrace.net.WriteLatency;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.net.member.ConnectionChecks;
 import dev.millrace.net.storage.DiskThreads;
@@ -22,16 +22,16 @@ import java.util.function.Supplier;
 record NodeProbes(
     ConnectionChecks connections,
     DiskProbe disks,
-    LineProbe line,
+    NetworkLinkProbe line,
     StorageRole storage,
     Supplier<Optional<String>> fuseRefusal) {
   static NodeProbes start(
-      NodeContext context, Network network, StorageRole storage, Closer closer) {
+      NodeContext context, NodeNetwork network, StorageRole storage, Closer closer) {
     Home home = context.home();
     Path logs = Objects.requireNonNull(LogSetup.file(home.folder()).getParent());
     var disks = new DiskProbe(List.of(home.cluster(), home.catalog(), logs), context.clock());
     var line =
-        new LineProbe(
+        new NetworkLinkProbe(
             network.membership(),
             network.peers(),
             storage.routes()::busy,
@@ -48,7 +48,7 @@ record NodeProbes(
                   disks.step();
                   // The file is read here, just after the disk has responded, so that problems()
                   // never blocks.
-                  fuseRefusal.set(DiskThreads.call(new FuseRefusal(home)::read));
+                  fuseRefusal.set(DiskThreads.call(new FuseMountFailure(home)::read));
                 }));
     closer.add(context.duties().start(Duty.LINE_PROBE, line::step));
     return new NodeProbes(
@@ -68,7 +68,7 @@ record NodeProbes(
         fuseRefusal.get());
   }
 
-  Slowness slowness() {
-    return disks.slowness().and(line.slowness());
+  WriteLatency latency() {
+    return disks.latency().and(line.latency());
   }
 }

@@ -7,7 +7,7 @@ import dev.millrace.catalog.raft.CatalogFolder;
 import dev.millrace.cli.command.NodeAccess.CatalogReport;
 import dev.millrace.cli.command.NodeAccess.Figure;
 import dev.millrace.cluster.OpenVolumes;
-import dev.millrace.content.SealedContentStore;
+import dev.millrace.content.EncryptedContentStore;
 import dev.millrace.erase.RestoredErasures;
 import dev.millrace.facade.RestoredAccess;
 import dev.millrace.facade.StoredKinds;
@@ -26,8 +26,8 @@ import dev.millrace.storage.LocalStorageNodes;
 import dev.millrace.storage.StorageNode;
 import dev.millrace.storage.StorageVolumes;
 import dev.millrace.volumes.Disks;
-import dev.millrace.wire.seal.MasterKeys;
-import dev.millrace.wire.seal.RecoveryCodec;
+import dev.millrace.wire.crypto.MasterKeys;
+import dev.millrace.wire.crypto.RecoveryCodec;
 import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -76,14 +76,14 @@ final class RecoverySession implements AutoCloseable {
         disks,
         new RecoveryCodec(keys),
         catalog ->
-            new SealedContentStore(
+            new EncryptedContentStore(
                 catalog,
                 nodes,
                 new OpenVolumes(catalog, List.of(volumes), LostChunks.NONE, random),
                 keys,
                 ids,
                 Clock.system(),
-                SealedContentStore.newPool()),
+                EncryptedContentStore.newPool()),
         CatalogConfig.embedded(home.catalog(), home.node(), clock, ids),
         RecoverySession::keepRevocations,
         (catalog, erased) -> RestoredErasures.apply(catalog, erased, keys, ids, clock));
@@ -169,21 +169,21 @@ final class RecoverySession implements AutoCloseable {
   }
 
   CatalogReport undo(Optional<String> replaced) {
-    CatalogRollback.Returned returned = new CatalogRollback(parts, time).putBack(replaced);
+    CatalogRollback.Result result = new CatalogRollback(parts, time).putBack(replaced);
     replaced();
     return new CatalogReport(
         List.of(
-            new Figure("versions", returned.versions()),
-            new Figure("without bytes", returned.withoutBytes())),
+            new Figure("versions", result.versions()),
+            new Figure("without bytes", result.withoutBytes())),
         Stream.concat(
-                Stream.of(returned.name() + " is the current catalog again", kept),
-                returned.access().stream())
+                Stream.of(result.name() + " is the current catalog again", kept),
+                result.access().stream())
             .toList(),
-        returned.withoutBytes() == 0
+        result.withoutBytes() == 0
             ? List.of()
             : List.of(
                 "catalog %s: the bytes of %s versions were freed since it was replaced, and can't be read: put those files again"
-                    .formatted(returned.name(), returned.withoutBytes())));
+                    .formatted(result.name(), result.withoutBytes())));
   }
 
   private void replaced() {

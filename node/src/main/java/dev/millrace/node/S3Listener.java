@@ -25,55 +25,55 @@ final class S3Listener implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(S3Listener.class);
 
   private final S3Server server;
-  private final ApiListener.Place place;
+  private final ApiListener.Binding binding;
   private final FrontendService service;
   private volatile URI url;
   private final int usualPort;
   private final boolean moved;
 
   /// @param usualPort the port to try first if `s3.port` is not set
-  /// @param answered called for each response; see [S3Server.Monitoring]
+  /// @param responded called for each response; see [S3Server.Monitoring]
   /// @throws MillraceException UNAVAILABLE if `s3.port` is set and can't be bound
   S3Listener(
-      ApiListener.Place place,
+      ApiListener.Binding binding,
       ServerCertificates certificates,
       FrontendService service,
       int usualPort,
-      ObjIntConsumer<String> answered) {
+      ObjIntConsumer<String> responded) {
     var check = new AvailabilityCheck(service.as(Caller.HOME), Clock.system());
-    var monitoring = new S3Server.Monitoring(probe -> passes(probe, check), answered);
-    this.place = place;
+    var monitoring = new S3Server.Monitoring(probe -> passes(probe, check), responded);
+    this.binding = binding;
     this.service = service;
     this.usualPort = usualPort;
-    OptionalInt port = place.web().s3().port();
+    OptionalInt port = binding.web().s3().port();
     S3Server started;
     try {
-      started = start(place, port.orElse(usualPort), certificates, service, monitoring);
+      started = start(binding, port.orElse(usualPort), certificates, service, monitoring);
     } catch (MillraceException e) {
       if (port.isPresent()) {
         throw new MillraceException(e.code(), "s3.port: " + e.getMessage(), e);
       }
-      started = start(place, 0, certificates, service, monitoring);
+      started = start(binding, 0, certificates, service, monitoring);
     }
     this.server = started;
     this.moved = port.isEmpty() && server.port() != usualPort;
-    this.url = place.web().s3Url(place.advertised(), server.port());
+    this.url = binding.web().s3Url(binding.advertised(), server.port());
     service.s3IsAt(url);
     LOG.info("event=s3-up endpoint={} usual-port-taken={}", url, moved);
   }
 
   private static S3Server start(
-      ApiListener.Place place,
+      ApiListener.Binding binding,
       int port,
       ServerCertificates certificates,
       FrontendService service,
       S3Server.Monitoring monitoring) {
-    var site = place.web().site();
-    S3Config s3 = place.web().s3();
+    var site = binding.web().site();
+    S3Config s3 = binding.web().s3();
     List<String> own =
         Stream.of(
                 site.names().stream(),
-                place.web().s3().url().map(URI::getHost).stream(),
+                binding.web().s3().url().map(URI::getHost).stream(),
                 Stream.of("localhost"))
             .flatMap(names -> names)
             .map(name -> name.toLowerCase(Locale.ROOT))
@@ -85,7 +85,7 @@ final class S3Listener implements AutoCloseable {
     service.s3Speaks(s3.dialect());
     return S3Server.start(
         new S3Server.Config(
-            place.s3Bind(),
+            binding.s3Bind(),
             port,
             domains,
             Optional.of(certificates::context),
@@ -111,9 +111,9 @@ final class S3Listener implements AutoCloseable {
   ///
   /// @param address the address to give to clients, or empty to listen only on loopback
   void listenOnNetwork(Optional<String> address) {
-    if (place.web().s3().host().isEmpty()) {
+    if (binding.web().s3().host().isEmpty()) {
       server.listenOnNetwork(address.isPresent());
-      url = place.web().s3Url(address.orElse(place.advertised()), server.port());
+      url = binding.web().s3Url(address.orElse(binding.advertised()), server.port());
       service.s3IsAt(url);
     }
   }

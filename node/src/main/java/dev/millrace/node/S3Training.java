@@ -82,13 +82,13 @@ final class S3Training {
     HttpConnection idle = connections.takeIdle(true);
     HttpConnection connection = idle == null ? connections.connect() : idle;
     connection.send(new Call(method, path, headers), "Host: localhost\r\n", body, body.length);
-    HttpReply answer = connection.receive(method);
-    answer.body().transferTo(OutputStream.nullOutputStream());
-    if (answer.failed()) {
+    HttpReply response = connection.receive(method);
+    response.body().transferTo(OutputStream.nullOutputStream());
+    if (response.failed()) {
       connections.discard(connection);
     } else {
       connections.giveBack(connection);
     }
-    return !answer.failed();
+    return !response.failed();
   }
 }

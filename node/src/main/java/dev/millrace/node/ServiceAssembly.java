@@ -9,7 +9,7 @@ import dev.millrace.content.ContentStore;
 import dev.millrace.content.LocalFiles;
 import dev.millrace.content.SharedReads;
 import dev.millrace.facade.FrontendService;
-import dev.millrace.files.retention.Requests;
+import dev.millrace.files.retention.DownloadCounter;
 import dev.millrace.home.config.NodeConfig;
 import dev.millrace.monitoring.events.EventSender;
 import dev.millrace.net.Catalog;
@@ -18,7 +18,7 @@ import dev.millrace.net.duty.Duties;
 import dev.millrace.records.feed.OriginCatalog;
 import dev.millrace.rights.accounts.StoredSandboxPolicy;
 import dev.millrace.volunteers.VolunteerEndpoint;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import dev.millrace.worker.ProxyWorkers;
 import java.time.Duration;
 import java.util.Optional;
@@ -37,7 +37,7 @@ final class ServiceAssembly {
   private final Clock clock;
   private final Duties duties;
   private final Duration keepResults;
-  private final Requests requests;
+  private final DownloadCounter downloadCounter;
   private final LocalFiles files;
 
   ServiceAssembly(Store store, NodeConfig config, IdSource ids, Duties duties) {
@@ -52,9 +52,10 @@ final class ServiceAssembly {
     this.ids = ids;
 
     this.keepResults = config.keepResults();
-    this.requests = new Requests(store.catalog(), clock, config.keepResults());
+    this.downloadCounter = new DownloadCounter(store.catalog(), clock, config.keepResults());
     this.files =
-        new LocalFiles(this.store.catalog(), store.content(), store.leases(), ids, requests::count);
+        new LocalFiles(
+            this.store.catalog(), store.content(), store.leases(), ids, downloadCounter::count);
   }
 
   /// Returns the file operations, without permission checks. Downloads through them are counted for
@@ -84,7 +85,7 @@ final class ServiceAssembly {
                 ids,
                 clock,
                 publicUrl,
-                requests),
+                downloadCounter),
             shared,
             duties);
     new BackupAdmin(

@@ -1,6 +1,6 @@
 package dev.millrace.node;
 
-import dev.millrace.content.SealedContentStore;
+import dev.millrace.content.EncryptedContentStore;
 import dev.millrace.home.Home;
 import dev.millrace.model.cluster.ClientUsage;
 import dev.millrace.model.cluster.NodeUsage;
@@ -11,11 +11,11 @@ import dev.millrace.net.duty.Duty;
 import dev.millrace.net.storage.ChunkRoutes;
 import dev.millrace.net.storage.ClusterStorageNodes;
 import dev.millrace.net.storage.DiskAdmission;
-import dev.millrace.net.storage.OwnChunks;
+import dev.millrace.net.storage.LocalChunks;
 import dev.millrace.recovery.RestoreSource;
-import dev.millrace.storage.StorageDuty;
+import dev.millrace.storage.StorageBackgroundTasks;
 import dev.millrace.storage.StorageNode;
-import dev.millrace.storage.cache.CacheDuty;
+import dev.millrace.storage.cache.PartCacheService;
 import dev.millrace.storage.maintenance.Scrubber;
 import dev.millrace.volumes.Disks;
 import dev.millrace.volumes.StoreUsage;
@@ -36,13 +36,13 @@ record StorageRole(
     Scrubber scrubber,
     BufferPool contentPool,
     ClusterData taskData) {
-  static StorageRole open(NodeContext context, Network network, Closer closer) {
+  static StorageRole open(NodeContext context, NodeNetwork network, Closer closer) {
     Home home = context.home();
     ClusterView view = network.membership();
     DiskSet diskSet = new DiskSet(home, context.config(), context.ids(), context.clock());
     Disks disks = closer.add(diskSet.open(network.membership().isFirstStart()));
     var cache =
-        new CacheDuty(
+        new PartCacheService(
             home.folder().resolve("cache"),
             context.config().cluster().cachePercent(),
             disks,
@@ -55,7 +55,7 @@ record StorageRole(
                 view,
                 network.peers(),
                 network.connections(),
-                Optional.of(new OwnChunks(own, admission)),
+                Optional.of(new LocalChunks(own, admission)),
                 context.dataTls()));
     ChunkRoutes routes =
         new ChunkRoutes(own, nodes, view, network.peers(), context.dataTls(), admission);
@@ -64,13 +64,13 @@ record StorageRole(
     closer.add(cache.start(nodes, network.procedures(), context.duties()));
     closer.add(new RestoreSource(view, disks, home.catalog()).serve(network.procedures()));
     var settings =
-        new StorageDuty.Settings(
+        new StorageBackgroundTasks.Settings(
             new Scrubber.Schedule(
                 context.config().scrubEvery(), context.config().scrubBytesPerSecond()),
             home.folder().resolve("scrubbed"));
-    StorageDuty duty =
+    StorageBackgroundTasks tasks =
         closer.add(
-            new StorageDuty(
+            new StorageBackgroundTasks(
                 disks,
                 view,
                 network.peers(),
@@ -78,17 +78,17 @@ record StorageRole(
                 nodes,
                 settings,
                 context.duties()));
-    var contentPool = SealedContentStore.newPool();
+    var contentPool = EncryptedContentStore.newPool();
     var taskData =
         new ClusterData(
             view,
             network.peers(),
-            network.membership().seals(),
+            network.membership().sessionKeys(),
             nodes,
             contentPool,
             context.random(),
             context.clock());
-    return new StorageRole(diskSet, disks, nodes, routes, duty.scrubber(), contentPool, taskData);
+    return new StorageRole(diskSet, disks, nodes, routes, tasks.scrubber(), contentPool, taskData);
   }
 
   NodeUsage usage(int slots) {

@@ -16,10 +16,10 @@ import dev.millrace.monitoring.watchers.WatcherHealth;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import dev.millrace.rights.accounts.DefaultKeyHealth;
-import dev.millrace.rights.volunteers.DoubtedResults;
+import dev.millrace.rights.volunteers.UnverifiedResultSearch;
 import dev.millrace.rules.RuleRecords;
 import dev.millrace.wire.FeatureFormat;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 record StoreHealth(
     Catalog catalog,
     MasterKeys keys,
-    DoubtedResults doubts,
+    UnverifiedResultSearch doubts,
     Supplier<List<NodeDuties>> duties,
     LongSupplier peakMillis,
     IntSupplier format,
@@ -48,7 +48,7 @@ record StoreHealth(
     return Stream.concat(doubts.problems().stream(), otherProblems()).toList();
   }
 
-  /// @param current as for [DoubtedResults#addTo(LedgerReport, boolean)]
+  /// @param current as for [UnverifiedResultSearch#addTo(LedgerReport, boolean)]
   LedgerReport addTo(LedgerReport ledger, boolean current) {
     LedgerReport report = doubts.addTo(ledger, current);
     return new LedgerReport(

@@ -32,9 +32,9 @@ final class UnfinishedJobs implements ResumeRule {
 
   private final NodeId node;
   private final Path file;
-  private final JobLedger before;
-  private JobLedger current;
-  private JobLedger written;
+  private final JobResumeState before;
+  private JobResumeState current;
+  private JobResumeState written;
 
   /// @param file may be missing
   /// @param versions the version of the jar for each plug-in's instruction
@@ -42,15 +42,15 @@ final class UnfinishedJobs implements ResumeRule {
     this.node = node;
     this.file = file;
     this.before = read(file);
-    this.current = new JobLedger(versions, Map.of());
+    this.current = new JobResumeState(versions, Map.of());
     this.written = before;
   }
 
-  private static JobLedger read(Path file) {
+  private static JobResumeState read(Path file) {
     try {
-      return JobLedger.parse(Files.readString(file));
+      return JobResumeState.parse(Files.readString(file));
     } catch (NoSuchFileException e) {
-      return JobLedger.EMPTY;
+      return JobResumeState.EMPTY;
     } catch (IOException e) {
       throw new MillraceException(
           ErrorCode.IO_ERROR, "file " + file + ": " + e.getMessage() + ": check the disk", e);
@@ -108,10 +108,10 @@ final class UnfinishedJobs implements ResumeRule {
     write(current.afterNormalStop(left));
   }
 
-  private void write(JobLedger ledger) {
-    if (!ledger.equals(written)) {
-      HomeFiles.writeAtomically(file, ledger.text());
-      written = ledger;
+  private void write(JobResumeState resumeState) {
+    if (!resumeState.equals(written)) {
+      HomeFiles.writeAtomically(file, resumeState.text());
+      written = resumeState;
     }
   }
 }

@@ -6,7 +6,7 @@ import dev.millrace.cli.command.Terminal;
 import dev.millrace.home.Home;
 import dev.millrace.home.config.NodeConfig;
 import dev.millrace.home.log.LogSetup;
-import dev.millrace.monitor.Detached;
+import dev.millrace.monitor.BackgroundNodeStarter;
 import dev.millrace.volunteers.VolunteerEndpoint;
 import java.io.IOException;
 import java.util.Optional;
@@ -29,8 +29,8 @@ final class UpService {
     NodeConfig config = node.config();
     var _ = node.token(); // Commands need its file as soon as the node listens.
     Provisioning.read(terminal).apply(node.service());
-    var place =
-        new ApiListener.Place(
+    var binding =
+        new ApiListener.Binding(
             config.apiHost(),
             config.apiHost(),
             config.apiHost(),
@@ -45,7 +45,7 @@ final class UpService {
         ApiListener api =
             new ApiListener(
                 node.home(),
-                place,
+                binding,
                 node::token,
                 node.service(),
                 node.sandbox(),
@@ -80,7 +80,7 @@ final class UpService {
             .variable(UNIT)
             .map(unit -> "Stop the service with 'sudo systemctl stop " + unit + "'")
             .orElse("Check the node with 'millrace status', and stop it with 'millrace down'");
-    say(terminal, Detached.LAST_LINE + LogSetup.file(home.folder()) + ". " + hint);
+    say(terminal, BackgroundNodeStarter.LAST_LINE + LogSetup.file(home.folder()) + ". " + hint);
   }
 
   static void say(Terminal terminal, String line) {

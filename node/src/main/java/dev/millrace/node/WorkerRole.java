@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 /// Hosts the workers of a cluster node. Every node responds to the primary balancer, but only a
 /// node with the `worker` role offers its own slots. The node's thread calls [#step] and [#close].
 final class WorkerRole implements AutoCloseable {
-  private final Compute compute;
+  private final JobRuntime runtime;
   private final Duties duties;
   private final TaskData.Source data;
   private final WorkerHost host;
   private @Nullable Registration own;
 
-  WorkerRole(NodeContext context, Network network, Compute compute, TaskData.Source data) {
-    this.compute = compute;
+  WorkerRole(NodeContext context, NodeNetwork network, JobRuntime runtime, TaskData.Source data) {
+    this.runtime = runtime;
     this.data = data;
     this.duties = context.duties();
     this.host = new WorkerHost(context.home().node(), network.procedures(), context.random());
@@ -31,15 +31,15 @@ final class WorkerRole implements AutoCloseable {
   /// Offers this node's slots as soon as it has the worker role. No command removes that role.
   void step(Set<Role> roles) {
     if (own == null && roles.contains(Role.WORKER)) {
-      LocalWorker worker = compute.worker(data);
-      compute.advertise(worker, duties);
+      LocalWorker worker = runtime.worker(data);
+      runtime.advertise(worker, duties);
       own = Registration.of(worker::close, host.add(worker));
     }
   }
 
   /// Returns a host for the external workers that connect to this node, such as volunteers.
   ProxyWorkers proxyWorkers(Clock clock) {
-    return new ProxyWorkers(compute.programs(), data, host::add, clock);
+    return new ProxyWorkers(runtime.programs(), data, host::add, clock);
   }
 
   /// Returns the number of tasks in progress. May be called from any thread.

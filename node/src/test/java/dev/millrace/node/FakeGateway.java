@@ -7,7 +7,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import dev.millrace.base.Clock;
-import dev.millrace.http.tls.OwnCertificate;
+import dev.millrace.http.tls.SelfSignedCertificateStore;
 import dev.millrace.http.tls.ServerCertificates;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -28,7 +28,7 @@ final class FakeGateway implements AutoCloseable {
 
   /// @param folder keeps the certificate, which is created if it is missing
   FakeGateway(Path folder, int port) throws IOException {
-    var own = new OwnCertificate(folder, () -> List.of("127.0.0.1"), Clock.system());
+    var own = new SelfSignedCertificateStore(folder, () -> List.of("127.0.0.1"), Clock.system());
     var certificates = new ServerCertificates(Optional.empty(), own, own::key);
     this.fingerprint = certificates.fingerprint().text();
     this.server =

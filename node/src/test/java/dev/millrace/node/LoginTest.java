@@ -37,12 +37,12 @@ class LoginTest {
   private ApiListener listen(EmbeddedNode node, int port) {
     var web = ConfigReader.read(temp.resolve("none"), Map.of("api.plain-http", "off")).web();
     String host = "127.0.0.1";
-    var place = new ApiListener.Place(host, host, host, port, web, Optional.empty());
+    var binding = new ApiListener.Binding(host, host, host, port, web, Optional.empty());
     BearerToken token = BearerToken.readOrCreate(RunningNode.tokenFile(node.home().folder()));
     ApiListener api =
         new ApiListener(
             node.home(),
-            place,
+            binding,
             () -> token,
             node.service(),
             node.sandbox(),

@@ -5,7 +5,7 @@ import dev.millrace.base.IdSource;
 import dev.millrace.cli.command.NodeAccess.LockTimeout;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.cluster.alert.AlertChannel;
-import dev.millrace.cluster.alert.AlertDuty;
+import dev.millrace.cluster.alert.AlertNotifier;
 import dev.millrace.home.Home;
 import dev.millrace.home.config.NodeConfig;
 import dev.millrace.monitoring.events.EventSender;
@@ -47,7 +47,7 @@ public final class NodeInternals {
     return RecoverySession.parts(home, disks, HomeKeys.existing(home, new SecureRandom()), clock);
   }
 
-  public static AlertDuty.Outbox findingAlerts(Catalog catalog, List<AlertChannel> channels) {
+  public static AlertNotifier.Outbox findingAlerts(Catalog catalog, List<AlertChannel> channels) {
     return FindingAlerts.of(catalog, channels);
   }
 

@@ -12,8 +12,8 @@ import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.home.config.ConfigReader;
-import dev.millrace.http.tls.OwnCertificate;
 import dev.millrace.http.tls.Pem;
+import dev.millrace.http.tls.SelfSignedCertificateStore;
 import dev.millrace.http.tls.ServerCertificates;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.node.s3.S3Requests;
@@ -44,9 +44,10 @@ final class S3ListenerTest {
 
   private S3Listener listen(EmbeddedNode node, int usualPort, Map<String, String> settings) {
     var web = ConfigReader.read(home.resolve("none"), settings).web();
-    var own = new OwnCertificate(home.resolve("tls"), () -> List.of(HOST), Clock.system());
+    var own =
+        new SelfSignedCertificateStore(home.resolve("tls"), () -> List.of(HOST), Clock.system());
     return new S3Listener(
-        new ApiListener.Place(HOST, HOST, HOST, 0, web, Optional.empty()),
+        new ApiListener.Binding(HOST, HOST, HOST, 0, web, Optional.empty()),
         new ServerCertificates(Optional.empty(), own, own::key),
         node.service(),
         usualPort,
@@ -92,7 +93,9 @@ final class S3ListenerTest {
 
   /// Makes the node's own certificate, and trusts no other.
   private SocketFactory trusting() throws IOException, GeneralSecurityException {
-    var _ = new OwnCertificate(home.resolve("tls"), () -> List.of(HOST), Clock.system()).key();
+    var _ =
+        new SelfSignedCertificateStore(home.resolve("tls"), () -> List.of(HOST), Clock.system())
+            .key();
     KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
     store.load(null, null);
     store.setCertificateEntry(

@@ -65,18 +65,18 @@ final class UnfinishedJobsTest {
 
   @Test
   void isReadAsItWasWritten() {
-    JobLedger ledger =
-        new JobLedger(Map.of("tally", "10-20", "7z", "1-2"), Map.of())
+    JobResumeState resumeState =
+        new JobResumeState(Map.of("tally", "10-20", "7z", "1-2"), Map.of())
             .withResumed(new JobId(new Id128(3, 4)), 5, 1)
             .withResumed(new JobId(new Id128(3, 5)), 0, 0);
-    assertThat(JobLedger.parse(ledger.text())).isEqualTo(ledger);
-    JobLedger resting = ledger.afterNormalStop(List.of(new JobId(new Id128(3, 4))));
-    assertThat(JobLedger.parse(resting.text())).isEqualTo(resting);
-    assertThat(JobLedger.parse("")).isEqualTo(JobLedger.EMPTY);
-    assertThat(JobLedger.parse(JobLedger.EMPTY.text())).isEqualTo(JobLedger.EMPTY);
+    assertThat(JobResumeState.parse(resumeState.text())).isEqualTo(resumeState);
+    JobResumeState resting = resumeState.afterNormalStop(List.of(new JobId(new Id128(3, 4))));
+    assertThat(JobResumeState.parse(resting.text())).isEqualTo(resting);
+    assertThat(JobResumeState.parse("")).isEqualTo(JobResumeState.EMPTY);
+    assertThat(JobResumeState.parse(JobResumeState.EMPTY.text())).isEqualTo(JobResumeState.EMPTY);
     String id = "0".repeat(32);
     assertThat(
-            JobLedger.parse(
+            JobResumeState.parse(
                 "resumed x 1\nresumed "
                     + id
                     + " x\nresumed "
@@ -86,14 +86,14 @@ final class UnfinishedJobsTest {
                     + " 1 2 3\nresting "
                     + id
                     + " 1\n\0\nplugin a\n"))
-        .isEqualTo(JobLedger.EMPTY);
+        .isEqualTo(JobResumeState.EMPTY);
   }
 
   @Test
   void whatWasWrittenBeforeEndsWereCountedIsRead() {
     JobId id = new JobId(new Id128(3, 4));
-    assertThat(JobLedger.parse("plugin tally 10-20\nresumed " + id + " 5\n"))
-        .isEqualTo(new JobLedger(Map.of("tally", "10-20"), Map.of()).withResumed(id, 5, 1));
+    assertThat(JobResumeState.parse("plugin tally 10-20\nresumed " + id + " 5\n"))
+        .isEqualTo(new JobResumeState(Map.of("tally", "10-20"), Map.of()).withResumed(id, 5, 1));
   }
 
   @Test

@@ -70,7 +70,7 @@ public final class DataFolders {
 
   /// Finds a data folder that is or contains this path, either as written or after resolving
   /// symbolic links. The path need not exist.
-  public Optional<Found> around(Path path) {
+  public Optional<Found> findEnclosing(Path path) {
     Path absolute = path.toAbsolutePath();
     return above(real(absolute)).or(() -> above(absolute.normalize()));
   }

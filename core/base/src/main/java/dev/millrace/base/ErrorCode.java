@@ -1,8 +1,8 @@
 package dev.millrace.base;
 
 /// The numbered reasons why an operation fails. The numbers are stable, because scripts and other
-/// nodes see them. Each front door maps a code to its own form (exit status, HTTP status, errno)
-/// with one exhaustive `switch` over [Kind] or over the codes.
+/// nodes see them. Each frontend maps a code to its own form (exit status, HTTP status, errno) with
+/// one exhaustive `switch` over [Kind] or over the codes.
 ///
 /// The reference page `docs/reference/errors.md` is made from the comments of the codes and their
 /// kinds.

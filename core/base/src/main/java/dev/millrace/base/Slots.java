@@ -25,11 +25,11 @@ public record Slots(int processors, long heapBytes) {
   }
 
   /// The default number of slots: one per core, or fewer if the heap is small.
-  public int usual() {
+  public int defaultCount() {
     return Math.min(processors, fitting(USUAL_HEAP_BYTES));
   }
 
-  /// The number of slots for a value of `compute.slots`, where 0 stands for [#usual].
+  /// The number of slots for a value of `compute.slots`, where 0 stands for [#defaultCount].
   ///
   /// @throws MillraceException CONFIGURATION when the heap is too small for this many
   public int configured(int setting) {
@@ -40,7 +40,7 @@ public record Slots(int processors, long heapBytes) {
           "compute.slots = %s: a heap of %s only supports %s slots: lower the setting, or add -Xmx%sm to MILLRACE_JAVA_OPTS"
               .formatted(setting, ByteUnits.format(heapBytes), most, setting * MIN_LIMIT_MIB));
     }
-    return setting == 0 ? usual() : setting;
+    return setting == 0 ? defaultCount() : setting;
   }
 
   private int fitting(long bytesEach) {

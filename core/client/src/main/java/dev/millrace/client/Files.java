@@ -11,7 +11,7 @@ import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
@@ -325,7 +325,7 @@ public interface Files {
   ///   INPUT_CHANGED
   default ObjectInfo restore(ObjectRef earlier, VersionId current) {
     if (!versions(earlier.bucket(), earlier.key()).getFirst().id().equals(current)) {
-      throw Missing.changed(earlier.bucket(), earlier.key());
+      throw NotFoundErrors.changed(earlier.bucket(), earlier.key());
     }
     return copy(earlier, earlier.bucket(), earlier.key());
   }

@@ -57,15 +57,15 @@ final class CallConnection extends AbstractConnection {
       while (true) {
         String name = readUntil(' ');
         unreadBytes = Integer.parseInt(readUntil('\n'));
-        InputStream body = new RequestBody(new Unread(), limits);
+        InputStream body = new RequestBody(new RemainingCallInput(), limits);
         if (runner.begin(false)) {
           try {
-            send(answer(name, body), body);
+            send(response(name, body), body);
           } finally {
             runner.end();
           }
         } else {
-          send(runner.answerTo(RequestRunner.busy()), body);
+          send(runner.responseTo(RequestRunner.busy()), body);
         }
         RequestRunner.letOthersRun();
       }
@@ -76,7 +76,7 @@ final class CallConnection extends AbstractConnection {
     }
   }
 
-  private Response answer(String name, InputStream body) throws IOException {
+  private Response response(String name, InputStream body) throws IOException {
     try {
       runner.refuseWhileStopping();
       handler.admit(name);
@@ -87,9 +87,9 @@ final class CallConnection extends AbstractConnection {
       body.readNBytes(request, 0, request.length);
       return new Response(200, Map.of(), handler.answer(name, request));
     } catch (MillraceException e) {
-      return runner.answerTo(e);
+      return runner.responseTo(e);
     } catch (RuntimeException | Error e) {
-      return runner.answerTo(RequestRunner.bug("CALL", Text.printable(name), e));
+      return runner.responseTo(RequestRunner.bug("CALL", Text.printable(name), e));
     }
   }
 
@@ -104,7 +104,7 @@ final class CallConnection extends AbstractConnection {
   }
 
   /// The unread part of the current call, as a stream.
-  private final class Unread extends BlockInput {
+  private final class RemainingCallInput extends BlockInput {
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
       if (unreadBytes <= 0) {
@@ -138,11 +138,11 @@ final class CallConnection extends AbstractConnection {
 
   /// Sends a response. The rest of a rejected call is discarded first, because the client reads
   /// only after it has sent everything.
-  private void send(Response answer, InputStream body) throws IOException {
+  private void send(Response response, InputStream body) throws IOException {
     body.skipNBytes(unreadBytes);
-    byte[] line = (answer.status() + " " + answer.body().length + "\n").getBytes(ISO_8859_1);
+    byte[] line = (response.status() + " " + response.body().length + "\n").getBytes(ISO_8859_1);
     try (Blocker.Callback sent = Blocker.callback()) {
-      getEndPoint().write(sent, ByteBuffer.wrap(line), ByteBuffer.wrap(answer.body()));
+      getEndPoint().write(sent, ByteBuffer.wrap(line), ByteBuffer.wrap(response.body()));
       sent.block();
     }
   }

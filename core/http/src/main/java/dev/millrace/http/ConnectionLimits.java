@@ -32,7 +32,7 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
   private static final Duration FIRST_REQUEST = Duration.ofSeconds(30);
 
   private final HttpLimits limits;
-  private final Proxies proxies;
+  private final TrustedProxies proxies;
   private final Scheduler scheduler;
 
   @GuardedBy("this")
@@ -46,7 +46,7 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
   @GuardedBy("this")
   private boolean sweepScheduled;
 
-  ConnectionLimits(HttpLimits limits, Proxies proxies, Scheduler scheduler) {
+  ConnectionLimits(HttpLimits limits, TrustedProxies proxies, Scheduler scheduler) {
     this.limits = limits;
     this.proxies = proxies;
     this.scheduler = scheduler;
@@ -102,7 +102,7 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
   }
 
   /// Records the end of a request that didn't upgrade its connection to another protocol.
-  void answered(Request request) {
+  void requestFinished(Request request) {
     awaitRequest(socket(request), limits.idle().multipliedBy(2));
   }
 

@@ -16,10 +16,10 @@ public interface Exchange {
   boolean local();
 
   /// The IP address of the client, or `local` on the local socket. For a request through one of the
-  /// server's [Proxies], it is the address that the proxy reports.
+  /// server's [TrustedProxies], it is the address that the proxy reports.
   String clientAddress();
 
-  /// Whether the client uses HTTPS, directly or to one of the server's [Proxies].
+  /// Whether the client uses HTTPS, directly or to one of the server's [TrustedProxies].
   boolean secure();
 
   /// Whether it is safe to accept passwords and cookies: the request is [#secure], or it came over

@@ -27,7 +27,7 @@ public record HttpConfig(
     Optional<Path> localSocket,
     Optional<SSLContext> tls,
     Optional<Supplier<SSLContext>> https,
-    Proxies proxies,
+    TrustedProxies proxies,
     HttpLimits limits) {
   public HttpConfig {
     Check.that(port >= 0 && port <= 65_535, "port %d", port);

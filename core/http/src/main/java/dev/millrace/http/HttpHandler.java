@@ -14,7 +14,7 @@ public interface HttpHandler {
   /// Whether the server keeps reading a request body for a while after an early response, for
   /// clients that read only after they have sent everything. It always does so for requests with
   /// `X-Forwarded-For`.
-  default boolean lingers() {
+  default boolean drainsRequestBody() {
     return false;
   }
 

@@ -36,16 +36,16 @@ final class JettyExchange implements Exchange {
   private final org.eclipse.jetty.server.Response response;
   private final HttpLimits limits;
   private final DirectBufferPool buffers;
-  private final Proxies proxies;
+  private final TrustedProxies proxies;
   private final String basePath;
   private final RequestRunner runner;
-  private final boolean lingers;
+  private final boolean drainsRequestBody;
   private final Map<String, String> newCookies = new HashMap<>();
-  private @Nullable Sender sender;
+  private @Nullable RequestOrigin origin;
   private @Nullable Query query;
   private @Nullable RequestBody body;
   private long sentBytes;
-  private boolean answered;
+  private boolean responded;
   private boolean bodyLeft;
 
   /// Whether sending an interim response has failed. Jetty accepts no further response after that.
@@ -56,10 +56,10 @@ final class JettyExchange implements Exchange {
       org.eclipse.jetty.server.Response response,
       HttpLimits limits,
       DirectBufferPool buffers,
-      Proxies proxies,
+      TrustedProxies proxies,
       RequestRunner runner,
       HttpHandler handler) {
-    this.lingers = handler.lingers();
+    this.drainsRequestBody = handler.drainsRequestBody();
     this.basePath = handler.basePath();
     this.runner = runner;
     this.proxies = proxies;
@@ -90,26 +90,26 @@ final class JettyExchange implements Exchange {
     return Listener.isRemote(request.getConnectionMetaData().getRemoteSocketAddress());
   }
 
-  private Sender sender() {
-    if (sender == null) {
-      sender = Sender.of(request, proxies);
+  private RequestOrigin origin() {
+    if (origin == null) {
+      origin = RequestOrigin.of(request, proxies);
     }
-    return sender;
+    return origin;
   }
 
   @Override
   public String clientAddress() {
-    return sender().address();
+    return origin().address();
   }
 
   @Override
   public boolean secure() {
-    return sender().secure();
+    return origin().secure();
   }
 
   @Override
   public boolean confidential() {
-    return sender().confidential();
+    return origin().confidential();
   }
 
   @Override
@@ -300,23 +300,25 @@ final class JettyExchange implements Exchange {
   }
 
   @Override
-  public void respond(Response answer) {
-    begin(answer.status(), answer.headers());
+  public void respond(Response reply) {
+    begin(reply.status(), reply.headers());
     bodyLeft =
         announcesBody()
-            && !(lingers() ? LingeringClose.discardAvailable(request) : request.consumeAvailable());
+            && !(drainsRequestBody()
+                ? LingeringClose.discardAvailable(request)
+                : request.consumeAvailable());
     if (bodyLeft) {
       // Jetty closes a connection whose body is still on its way. The client must not reuse it.
       response.getHeaders().put(HttpFields.CONNECTION_CLOSE);
     }
     boolean head = isHead();
-    if (answer.status() != 204 && answer.status() != 304) {
-      response.getHeaders().put(HttpHeader.CONTENT_LENGTH, answer.body().length);
+    if (reply.status() != 204 && reply.status() != 304) {
+      response.getHeaders().put(HttpHeader.CONTENT_LENGTH, reply.body().length);
     }
     try (Blocker.Callback sent = Blocker.callback()) {
-      response.write(true, head ? ByteBuffer.allocate(0) : ByteBuffer.wrap(answer.body()), sent);
+      response.write(true, head ? ByteBuffer.allocate(0) : ByteBuffer.wrap(reply.body()), sent);
       sent.block();
-      sentBytes = head ? 0 : answer.body().length;
+      sentBytes = head ? 0 : reply.body().length;
     } catch (IOException e) {
       throw receiverGone(e);
     }
@@ -357,7 +359,7 @@ final class JettyExchange implements Exchange {
   @Override
   public void upgrade(int limitBytes, TextSocket.Listener listener) {
     JettySocket.accept(request, response, limitBytes, listener);
-    answered = true;
+    responded = true;
   }
 
   @Override
@@ -374,10 +376,10 @@ final class JettyExchange implements Exchange {
     if (gone) {
       throw receiverGone(new IOException("the caller has closed the connection"));
     }
-    if (answered && response.isCommitted()) {
+    if (responded && response.isCommitted()) {
       throw new IllegalStateException("bug: a second answer to " + method() + " " + path());
     }
-    answered = true;
+    responded = true;
     response.reset();
     response.setStatus(status);
     headers.forEach((name, value) ->
@@ -400,23 +402,23 @@ final class JettyExchange implements Exchange {
 
   /// Whether to drain the rest of the request body after responding. A client that is still waiting
   /// for `100 Continue` sends no body.
-  private boolean lingers() {
+  private boolean drainsRequestBody() {
     HttpFields headers = request.getHeaders();
-    return (lingers || headers.contains(HttpHeader.X_FORWARDED_FOR))
+    return (drainsRequestBody || headers.contains(HttpHeader.X_FORWARDED_FOR))
         && (body != null || !headers.contains(HttpHeader.EXPECT));
   }
 
   /// Prepares the connection for the next request, or for its end.
   void end() {
-    if (bodyLeft && lingers() && bodyFailure().isEmpty()) {
+    if (bodyLeft && drainsRequestBody() && bodyFailure().isEmpty()) {
       LingeringClose.discardRest(request);
     } else if (body != null) {
       endPoint().setIdleTimeout(limits.idle().toMillis());
     }
   }
 
-  boolean answered() {
-    return answered;
+  boolean responded() {
+    return responded;
   }
 
   @Override

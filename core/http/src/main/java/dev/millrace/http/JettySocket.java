@@ -52,8 +52,8 @@ final class JettySocket implements FrameHandler, TextSocket {
         new WebSocketComponents(
             null, null, shared.getByteBufferPool(), null, null, shared.getExecutor());
     WebSocketNegotiator negotiator =
-        (_, answer, _) -> {
-          answer.setExtensions(List.of());
+        (_, reply, _) -> {
+          reply.setExtensions(List.of());
           return new JettySocket(limitBytes, listener);
         };
     try (Blocker.Callback sent = Blocker.callback()) {

@@ -13,7 +13,7 @@ import org.eclipse.jetty.server.Request;
 final class LingeringClose {
   private static final Duration MAX_LINGER = Duration.ofSeconds(10);
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(2);
-  private static final int READS_BEFORE_ANSWER = 16;
+  private static final int READS_BEFORE_RESPONSE = 16;
   private static final int BUFFER_BYTES = 16 << 10;
 
   private LingeringClose() {}
@@ -21,7 +21,7 @@ final class LingeringClose {
   /// Discards what has arrived, and returns whether the body has ended. Unlike
   /// [Request#consumeAvailable], it leaves the rest readable.
   static boolean discardAvailable(Request request) {
-    for (int i = 0; i < READS_BEFORE_ANSWER; i++) {
+    for (int i = 0; i < READS_BEFORE_RESPONSE; i++) {
       Content.Chunk chunk = request.read();
       if (chunk == null || Content.Chunk.isFailure(chunk)) {
         return false;

@@ -7,5 +7,5 @@ public interface RequestObserver {
   /// Records one response.
   ///
   /// @param status the status that was sent, even if the body wasn't completed
-  void answered(String method, int status, long sentBytes, long nanos);
+  void onResponse(String method, int status, long sentBytes, long nanos);
 }

@@ -35,7 +35,7 @@ final class RequestRunner extends Handler.Abstract {
   private final HttpHandler handler;
   private final ErrorBody errors;
   private final HttpLimits limits;
-  private final Proxies proxies;
+  private final TrustedProxies proxies;
   private final RequestObserver observer;
   private final DirectBufferPool buffers = new DirectBufferPool();
   private final ConnectionLimits connections;
@@ -88,10 +88,10 @@ final class RequestRunner extends Handler.Abstract {
         exchange.clientAddress(),
         barriers.get() == 0 ? "" : " barriers=" + barriers,
         broken == null ? "" : " aborted=true");
-    observer.answered(exchange.method(), exchange.status(), exchange.sentBytes(), nanos);
+    observer.onResponse(exchange.method(), exchange.status(), exchange.sentBytes(), nanos);
     exchange.end();
     if (response.getStatus() != HttpStatus.SWITCHING_PROTOCOLS_101) {
-      connections.answered(request);
+      connections.requestFinished(request);
     }
     if (broken == null) {
       callback.succeeded();
@@ -106,7 +106,7 @@ final class RequestRunner extends Handler.Abstract {
     String client = exchange.clientAddress();
     boolean allowed = begin(countByClient.merge(client, 1, Integer::sum) <= FEW_REQUESTS);
     try {
-      return allowed ? run(exchange) : answer(exchange, busy());
+      return allowed ? run(exchange) : response(exchange, busy());
     } finally {
       countByClient.computeIfPresent(client, (_, count) -> count == 1 ? null : count - 1);
       if (allowed) {
@@ -161,18 +161,18 @@ final class RequestRunner extends Handler.Abstract {
       refuseWhileStopping();
       exchange.refuseUnknownCodings(handler.takesContentEncoding());
       boolean reads = exchange.method().equals("GET") || exchange.method().equals("HEAD");
-      boolean answered =
+      boolean responded =
           (reads && handler.sharesReadBarrier())
               ? ReadScope.call(() -> callHandler(exchange))
               : callHandler(exchange);
-      return answered ? null : answer(exchange, unanswered(exchange));
+      return responded ? null : response(exchange, noResponseError(exchange));
     } catch (MillraceException e) {
-      return answer(exchange, exchange.bodyFailure().orElse(e));
+      return response(exchange, exchange.bodyFailure().orElse(e));
     } catch (RuntimeException | Error e) {
       if (exchange.bodyFailure().isPresent()) {
-        return answer(exchange, exchange.bodyFailure().get());
+        return response(exchange, exchange.bodyFailure().get());
       }
-      return answer(exchange, bug(exchange.method(), logged(exchange), e));
+      return response(exchange, bug(exchange.method(), logged(exchange), e));
     }
   }
 
@@ -183,7 +183,7 @@ final class RequestRunner extends Handler.Abstract {
     } else {
       handler.handle(exchange);
     }
-    return exchange.answered();
+    return exchange.responded();
   }
 
   /// Redirects a browser in which someone typed the bare address. A script gets an error instead,
@@ -211,12 +211,12 @@ final class RequestRunner extends Handler.Abstract {
         e);
   }
 
-  dev.millrace.http.Response answerTo(MillraceException failure) {
+  dev.millrace.http.Response responseTo(MillraceException failure) {
     return errors.of(
         ErrorStatus.of(failure.code()), failure.code(), String.valueOf(failure.getMessage()));
   }
 
-  private @Nullable Throwable answer(JettyExchange exchange, MillraceException failure) {
+  private @Nullable Throwable response(JettyExchange exchange, MillraceException failure) {
     if (exchange.committed()) {
       LOG.debug("event=answer-broken path={}", logged(exchange), failure);
       return failure;
@@ -245,7 +245,7 @@ final class RequestRunner extends Handler.Abstract {
         ErrorCode.BUSY, "node: it is handling too many requests: try again soon");
   }
 
-  private static MillraceException unanswered(JettyExchange exchange) {
+  private static MillraceException noResponseError(JettyExchange exchange) {
     return new MillraceException(
         ErrorCode.BUG, "request: " + exchange.path() + " was not answered: report this");
   }
@@ -262,12 +262,12 @@ final class RequestRunner extends Handler.Abstract {
           // also 501 and 505: features that this server does not have
           default -> ErrorCode.INVALID_ARGUMENT;
         };
-    dev.millrace.http.Response answer =
+    dev.millrace.http.Response reply =
         errors.of(
             shown, code, "request: " + Text.printable(reason) + ": send a valid HTTP/1.1 request");
     response.setStatus(shown);
-    answer.headers().forEach((name, value) -> response.getHeaders().put(name, value));
-    response.write(true, ByteBuffer.wrap(answer.body()), callback);
+    reply.headers().forEach((name, value) -> response.getHeaders().put(name, value));
+    response.write(true, ByteBuffer.wrap(reply.body()), callback);
     return true;
   }
 

@@ -45,7 +45,7 @@ final class CallConnectionTest {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    Proxies.NONE,
+                    TrustedProxies.NONE,
                     limits),
                 exchange -> exchange.upgradeToCalls(10, new Echo()),
                 (status, _, _) -> new Response(status, Map.of(), new byte[0]),

@@ -43,7 +43,7 @@ final class ConnectionLimitsTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Proxies.parse(List.of(proxies)),
+                TrustedProxies.parse(List.of(proxies)),
                 limits),
             exchange -> {
               if (exchange.path().equals("/hold")) {

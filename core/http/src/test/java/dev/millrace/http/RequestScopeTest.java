@@ -68,7 +68,7 @@ final class RequestScopeTest implements HttpHandler {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Proxies.NONE,
+            TrustedProxies.NONE,
             HttpLimits.standard());
     ErrorBody errors = (status, _, _) -> new Response(status, Map.of(), new byte[0]);
     try (HttpServer server = HttpServer.start(config, this, errors, (_, _, _, _) -> {});

@@ -25,7 +25,7 @@ public final class AnalysisResults {
   private AnalysisResults() {}
 
   /// Returns the folder in which the console stores the analysis result for a file.
-  public static String beside(String path) {
+  public static String folderFor(String path) {
     int name = path.lastIndexOf('/') + 1;
     return path.substring(0, name) + FOLDER + path.substring(name) + "/";
   }

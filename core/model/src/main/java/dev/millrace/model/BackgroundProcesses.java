@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 /// Tells from the text of a command whether it leaves processes running when its shell exits. Up to
 /// release 0.5 these were killed at once, which could cut their output short. Pure.
 ///
-/// `grep x | sort` is [#ruledOut], `tee >(gzip >out.gz)` is [#evident], and `./script.sh` is
-/// neither.
+/// `grep x | sort` is [#ruledOut], `tee >(gzip >out.gz)` is [#usesBackgroundSyntax], and
+/// `./script.sh` is neither.
 
 public final class BackgroundProcesses {
   /// Tools that start no other programs, or wait for those that they start.
@@ -33,7 +33,7 @@ public final class BackgroundProcesses {
   private BackgroundProcesses() {}
 
   /// Whether the command uses the shell's syntax for background processes.
-  public static boolean evident(Program.Executable command) {
+  public static boolean usesBackgroundSyntax(Program.Executable command) {
     return texts(command).anyMatch(SYNTAX.asPredicate());
   }
 
@@ -41,7 +41,7 @@ public final class BackgroundProcesses {
   public static boolean ruledOut(Program.Executable command) {
     return command.shipped().isEmpty()
         && command.settings().environmentArchive().isEmpty()
-        && !evident(command)
+        && !usesBackgroundSyntax(command)
         && texts(command).noneMatch(NESTED.asPredicate())
         && texts(command)
             .flatMap(text -> SEPARATOR.splitAsStream(QUOTED.matcher(text).replaceAll("?")))

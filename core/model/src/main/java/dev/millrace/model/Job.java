@@ -231,13 +231,13 @@ public record Job(
   }
 
   /// Returns a SUCCEEDED copy whose result is a single object.
-  public Job succeeded(long atMillis, VersionId answer, List<NodeId> nodes) {
-    return succeeded(atMillis, Optional.of(answer), Optional.empty(), nodes);
+  public Job succeeded(long atMillis, VersionId result, List<NodeId> nodes) {
+    return succeeded(atMillis, Optional.of(result), Optional.empty(), nodes);
   }
 
   /// Returns a SUCCEEDED copy whose result consists of files.
-  public Job succeeded(long atMillis, JobFiles answer, List<NodeId> nodes) {
-    return succeeded(atMillis, Optional.empty(), Optional.of(answer), nodes);
+  public Job succeeded(long atMillis, JobFiles result, List<NodeId> nodes) {
+    return succeeded(atMillis, Optional.empty(), Optional.of(result), nodes);
   }
 
   private Job succeeded(

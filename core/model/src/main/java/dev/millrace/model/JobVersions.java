@@ -30,7 +30,7 @@ public final class JobVersions {
   private JobVersions() {}
 
   /// Returns the version id of a result that is a single object.
-  public static VersionId answer(JobId job) {
+  public static VersionId resultVersionId(JobId job) {
     return new VersionId(job.value());
   }
 
@@ -53,22 +53,22 @@ public final class JobVersions {
 
   /// Returns the version id of a file in a reused result, for a job that doesn't need to run.
   ///
-  /// @param answer the id that the result would have if it were a single object
+  /// @param result the id that the result would have if it were a single object
   /// @param index the file's index in the result, starting at 0
-  public static VersionId ofGivenFile(VersionId answer, int index) {
-    return with(answer.value(), field(index + 1, 16) << FILE_SHIFT);
+  public static VersionId ofGivenFile(VersionId result, int index) {
+    return with(result.value(), field(index + 1, 16) << FILE_SHIFT);
   }
 
-  /// Whether `version` is the result id `answer`, or another id derived from the same job.
-  public static boolean isDerived(VersionId answer, VersionId version) {
-    return answer.value().high() == version.value().high()
-        && (answer.value().low() ^ version.value().low()) >>> NUMBER_BITS == 0;
+  /// Whether `version` is the result id `result`, or another id derived from the same job.
+  public static boolean isDerived(VersionId result, VersionId version) {
+    return result.value().high() == version.value().high()
+        && (result.value().low() ^ version.value().low()) >>> NUMBER_BITS == 0;
   }
 
   /// Returns the job that committed a version. Returns empty for a copy, which records the
   /// original's job but has an unrelated id.
   public static Optional<JobId> writer(StoredVersion version) {
-    return version.stored().producer().filter(job -> isDerived(answer(job), version.id()));
+    return version.stored().producer().filter(job -> isDerived(resultVersionId(job), version.id()));
   }
 
   /// A value that all ids of one job have in common.
@@ -78,7 +78,7 @@ public final class JobVersions {
 
   /// Whether a task may have written this piece of a version.
   public static boolean mayWrite(JobId job, TaskId task, VersionId version, int piece) {
-    if (version.equals(answer(job)) || version.equals(ofStage(job, task.stage()))) {
+    if (version.equals(resultVersionId(job)) || version.equals(ofStage(job, task.stage()))) {
       // The reduce step is task 1.0, and its piece number follows those of the first stage.
       return piece == task.task() || task.equals(new TaskId(1, 0));
     }
@@ -88,7 +88,7 @@ public final class JobVersions {
   /// Whether [#ofFile] could have assigned this id to a file of the given task.
   public static boolean isFileOf(JobId job, TaskId task, VersionId version) {
     long number = job.value().low() ^ version.value().low();
-    return isDerived(answer(job), version)
+    return isDerived(resultVersionId(job), version)
         && number >>> STAGE_SHIFT == 0
         && number >>> FILE_SHIFT != 0
         && task.equals(new TaskId(0, (int) (number % TaskId.TASKS)));

@@ -24,7 +24,7 @@ final class BackgroundProcessesTest {
       strings = {"tee >(gzip >out.gz)", "gzip >out.gz &", "sh -c 'cat & cat'", "setsid cat"})
   void shellSyntaxShowsThem(String text) {
     assertThat(command(text))
-        .matches(BackgroundProcesses::evident)
+        .matches(BackgroundProcesses::usesBackgroundSyntax)
         .doesNotMatch(BackgroundProcesses::ruledOut);
   }
 
@@ -40,7 +40,7 @@ final class BackgroundProcessesTest {
       })
   void otherProgramsMayHaveThem(String text) {
     assertThat(command(text))
-        .doesNotMatch(BackgroundProcesses::evident)
+        .doesNotMatch(BackgroundProcesses::usesBackgroundSyntax)
         .doesNotMatch(BackgroundProcesses::ruledOut);
   }
 }

@@ -14,10 +14,10 @@ final class JobVersionsTest {
   /// replayed.
   @Test
   void theIdsAreWhatTheyWereInEarlierVersions() {
-    assertThat(JobVersions.answer(JOB)).hasToString("0123456789abcdeffedcba9876543210");
+    assertThat(JobVersions.resultVersionId(JOB)).hasToString("0123456789abcdeffedcba9876543210");
     assertThat(JobVersions.ofStage(JOB, 0)).hasToString("0123456789abcdeffeddba9876543210");
     assertThat(JobVersions.ofStage(JOB, 2)).hasToString("0123456789abcdeffedfba9876543210");
-    VersionId answer = JobVersions.answer(JOB);
+    VersionId answer = JobVersions.resultVersionId(JOB);
     assertThat(JobVersions.ofGivenFile(answer, 0)).hasToString("0123456789abcdeffedcba9976543210");
     assertThat(JobVersions.ofGivenFile(answer, 19_999))
         .hasToString("0123456789abcdeffedcf4b876543210");
@@ -26,12 +26,12 @@ final class JobVersionsTest {
   @Test
   void noTwoVersionsOfAJobHaveTheSameId() {
     Set<VersionId> seen = new HashSet<>();
-    assertThat(seen.add(JobVersions.answer(JOB))).isTrue();
+    assertThat(seen.add(JobVersions.resultVersionId(JOB))).isTrue();
     for (int stage = 0; stage < TaskId.STAGES; stage++) {
       assertThat(seen.add(JobVersions.ofStage(JOB, stage))).as("stage %d", stage).isTrue();
     }
     for (int index = 0; index < 20_000; index += 7) {
-      VersionId given = JobVersions.ofGivenFile(JobVersions.answer(JOB), index);
+      VersionId given = JobVersions.ofGivenFile(JobVersions.resultVersionId(JOB), index);
       assertThat(seen.add(given)).as("given file %d", index).isTrue();
       for (int task = 0; task < TaskId.TASKS; task += TaskId.TASKS / 5 - 1) {
         for (int attempt = 1; attempt < 4; attempt++) {

@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Check;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -49,7 +49,7 @@ public final class BufferPool {
     }
 
     public int bytes() {
-      return frames * SealedChunk.SEALED_FRAME_BYTES;
+      return frames * EncryptedChunk.ENCRYPTED_FRAME_BYTES;
     }
 
     Size smaller() {

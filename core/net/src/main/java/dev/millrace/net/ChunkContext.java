@@ -15,13 +15,14 @@ import java.util.concurrent.TimeUnit;
 ///   machine's [Clock#nanoTime]
 /// @param epoch the epoch of the chunk's volume, as far as the caller knows
 /// @param forRepair whether the call is background work that no user is waiting for
-public record ChunkContext(long deadlineNanos, long epoch, Progress progress, boolean forRepair) {
+public record ChunkContext(
+    long deadlineNanos, long epoch, CallProgress progress, boolean forRepair) {
   /// The longest timeout of any call. It allows for a disk that syncs slowly under load.
   private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   /// Creates the context for a call on a user's behalf that starts now.
   public ChunkContext(long deadlineNanos, long epoch) {
-    this(deadlineNanos, epoch, new Progress(), false);
+    this(deadlineNanos, epoch, new CallProgress(), false);
   }
 
   /// Returns the context of a call inside this process that begins now.
@@ -31,7 +32,8 @@ public record ChunkContext(long deadlineNanos, long epoch, Progress progress, bo
 
   /// Returns the context for a repair call that starts now.
   public static ChunkContext ofRepair(long epoch) {
-    return new ChunkContext(Clock.system().nanoTime() + TIMEOUT_NANOS, epoch, new Progress(), true);
+    return new ChunkContext(
+        Clock.system().nanoTime() + TIMEOUT_NANOS, epoch, new CallProgress(), true);
   }
 
   /// The time remaining for the call to make further progress, or zero if it has timed out.

@@ -6,7 +6,7 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
 import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +34,7 @@ public interface ChunkService {
   /// will be garbage-collected.
   ///
   /// Storing the same chunk again has no effect, so a caller that got no response may retry.
-  void put(ChunkContext context, SealedChunk chunk);
+  void put(ChunkContext context, EncryptedChunk chunk);
 
   /// Stores a chunk like [#put], but transfers each frame as soon as it is available.
   ///
@@ -60,15 +60,16 @@ public interface ChunkService {
   Optional<ChunkInfo> stat(ChunkContext context, ChunkId id);
 
   /// Reads a chunk as it was put, every CRC32C verified; absent when the node doesn't have it.
-  default Optional<SealedChunk> readWhole(ChunkContext context, ChunkId id) {
+  default Optional<EncryptedChunk> readWhole(ChunkContext context, ChunkId id) {
     return stat(context, id).map(info -> readWhole(context, info));
   }
 
   /// Reads a chunk that [#stat] has found, as it was put.
-  default SealedChunk readWhole(ChunkContext context, ChunkInfo info) {
-    byte[] sealed = new byte[SealedChunk.sealedLength(info.plainBytes())];
-    int length = read(context, info.id(), 0, SealedChunk.frameCount(info.plainBytes()), sealed);
-    return new SealedChunk(info.id(), info.plainBytes(), info.recovery(), sealed, length);
+  default EncryptedChunk readWhole(ChunkContext context, ChunkInfo info) {
+    byte[] encrypted = new byte[EncryptedChunk.encryptedLength(info.plainBytes())];
+    int length =
+        read(context, info.id(), 0, EncryptedChunk.frameCount(info.plainBytes()), encrypted);
+    return new EncryptedChunk(info.id(), info.plainBytes(), info.recovery(), encrypted, length);
   }
 
   /// Reads as many of these chunks as fit into one batch. Large, missing and unreadable chunks are
@@ -77,10 +78,10 @@ public interface ChunkService {
   ///
   /// @param ids between 1 and [ChunkBatch#MAX_CHUNKS] chunks of the same volume
   default Optional<ChunkBatch> readBatch(ChunkContext context, List<ChunkId> ids) {
-    List<SealedChunk> chunks = new ArrayList<>();
+    List<EncryptedChunk> chunks = new ArrayList<>();
     int sizeBytes = 0;
     for (ChunkId id : ids) {
-      Optional<SealedChunk> chunk = readSmall(context, id);
+      Optional<EncryptedChunk> chunk = readSmall(context, id);
       sizeBytes += chunk.map(ChunkBatch::sizeBytes).orElse(0);
       if (sizeBytes > ChunkBatch.MAX_BYTES) {
         break;
@@ -90,7 +91,7 @@ public interface ChunkService {
     return chunks.isEmpty() ? Optional.empty() : Optional.of(new ChunkBatch(chunks));
   }
 
-  private Optional<SealedChunk> readSmall(ChunkContext context, ChunkId id) {
+  private Optional<EncryptedChunk> readSmall(ChunkContext context, ChunkId id) {
     try {
       return stat(context, id)
           .filter(info -> info.plainBytes() <= Limits.FRAME_BYTES)

@@ -16,11 +16,11 @@ final class CommandNumbers {
   /// The lowest number still awaiting a response. It exceeds [#last] if all commands have
   /// completed.
   @GuardedBy("this")
-  private long unanswered = 1;
+  private long lowestPending = 1;
 
-  /// The completed numbers above [#unanswered], modulo [CommandId#WINDOW].
+  /// The completed numbers above [#lowestPending], modulo [CommandId#WINDOW].
   @GuardedBy("this")
-  private final BitSet answered = new BitSet(CommandId.WINDOW);
+  private final BitSet completed = new BitSet(CommandId.WINDOW);
 
   CommandNumbers(Id128 session) {
     this.session = session;
@@ -29,19 +29,19 @@ final class CommandNumbers {
   /// Returns the id for a new command. Blocks while the oldest outstanding command is
   /// [CommandId#WINDOW] numbers behind.
   synchronized CommandId next() throws InterruptedException {
-    while (last + 1 - unanswered >= CommandId.WINDOW) {
+    while (last + 1 - lowestPending >= CommandId.WINDOW) {
       wait();
     }
     last++;
-    return new CommandId(session, last, unanswered);
+    return new CommandId(session, last, lowestPending);
   }
 
   /// Notes that a command won't be sent again.
-  synchronized void answered(CommandId id) {
-    answered.set(place(id.number()));
-    while (answered.get(place(unanswered))) {
-      answered.clear(place(unanswered));
-      unanswered++;
+  synchronized void completed(CommandId id) {
+    completed.set(place(id.number()));
+    while (completed.get(place(lowestPending))) {
+      completed.clear(place(lowestPending));
+      lowestPending++;
     }
     notifyAll();
   }

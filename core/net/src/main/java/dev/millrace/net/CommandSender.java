@@ -109,13 +109,13 @@ public final class CommandSender {
           }
           boolean late = clock.nanoTime() + pause.toNanos() >= endNanos;
           if (late || closed || e.code() == ErrorCode.NO_SUCH_SESSION) {
-            throw unanswered(e);
+            throw noResponseError(e);
           }
           rest();
         }
       }
     } finally {
-      numbers.answered(id);
+      numbers.completed(id);
     }
   }
 
@@ -138,7 +138,7 @@ public final class CommandSender {
     }
   }
 
-  private static MillraceException unanswered(MillraceException last) {
+  private static MillraceException noResponseError(MillraceException last) {
     return last.code() == ErrorCode.TIMEOUT
         ? last
         : new MillraceException(

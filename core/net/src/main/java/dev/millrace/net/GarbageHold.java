@@ -20,7 +20,7 @@ public final class GarbageHold {
   ///
   /// @param full whether a disk needs the space. If so, the hold is ignored, and the backup starts
   ///   a new snapshot when it finds a chunk missing
-  public static ChunkReaders around(ChunkReaders others, Catalog catalog, BooleanSupplier full) {
+  public static ChunkReaders wrap(ChunkReaders others, Catalog catalog, BooleanSupplier full) {
     return chunks ->
         !chunks.isEmpty()
                 && catalog.query(new CatalogQuery.GetRecord(KIND, KEY)).isPresent()

@@ -19,7 +19,7 @@ public interface JobKeys {
   ///
   /// @throws dev.millrace.base.MillraceException STALE_EPOCH if this balancer is not the primary;
   ///   CANCELLED if the job has ended; ACCESS_DENIED if the order refers to another job's key
-  Bytes sealedFor(NodeId host, TaskOrder order);
+  Bytes encryptKeysFor(NodeId host, TaskOrder order);
 
   /// Verifies that a result's chunks are stored and were written for its task. Doesn't block if the
   /// result has no chunks.

@@ -8,7 +8,7 @@ import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.model.catalog.FormerName;
+import dev.millrace.model.catalog.MoveRecord;
 import java.util.function.BiFunction;
 
 /// Finds the versions that a job reads.
@@ -65,7 +65,7 @@ public final class JobSources {
 
   private static ObjectRef present(Catalog catalog, ObjectRef ref) {
     // A master of release 0.3 has no such records, and denies a balancer access to them.
-    return Failures.emptyOn(Failures.USER_ERRORS, () -> FormerName.present(catalog::query, ref))
+    return Failures.emptyOn(Failures.USER_ERRORS, () -> MoveRecord.present(catalog::query, ref))
         .orElse(ref);
   }
 

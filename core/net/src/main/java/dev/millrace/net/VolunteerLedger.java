@@ -6,8 +6,8 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
 import dev.millrace.model.VolunteerId;
-import dev.millrace.model.task.Reputation;
-import dev.millrace.model.task.Verdict;
+import dev.millrace.model.task.VolunteerReputation;
+import dev.millrace.model.task.VolunteerVerdict;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,7 +26,7 @@ public interface VolunteerLedger {
         }
 
         @Override
-        public Map<VolunteerId, Reputation> record(List<Verdict> verdicts) {
+        public Map<VolunteerId, VolunteerReputation> record(List<VolunteerVerdict> verdicts) {
           return Map.of();
         }
 
@@ -40,7 +40,7 @@ public interface VolunteerLedger {
   void requireAllowed(BucketName bucket);
 
   /// Stores verdicts, and returns the reputations of all volunteers whose tokens are valid.
-  Map<VolunteerId, Reputation> record(List<Verdict> verdicts);
+  Map<VolunteerId, VolunteerReputation> record(List<VolunteerVerdict> verdicts);
 
   /// Records which volunteers, if any, contributed unchecked pieces to a job's result. It is called
   /// before the result is published.

@@ -4,7 +4,7 @@ import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.Program;
-import dev.millrace.model.ProgramShape;
+import dev.millrace.model.ProgramTraits;
 import dev.millrace.model.task.Acknowledgement;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.HeldAttempt;
@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 /// report. The worker keeps each result until it is released, so that another balancer can adopt
 /// it.
 public interface Worker extends AutoCloseable {
-  /// The worker's current capacity. Tasks beyond [WorkerOffer#places] are queued in the order in
-  /// which they were accepted.
+  /// The worker's current capacity. Tasks beyond [WorkerOffer#maxStartedTasks] are queued in the
+  /// order in which they were accepted.
   WorkerOffer offer();
 
   /// Checks a program's arguments, and says how its jobs are planned. For a command it tests the
@@ -34,7 +34,7 @@ public interface Worker extends AutoCloseable {
   ///
   /// @throws dev.millrace.base.MillraceException NO_SUCH_PROGRAM, INVALID_ARGUMENT, PLUGIN_FAILED,
   ///   SANDBOX_INCOMPLETE
-  ProgramShape describe(Program program, JobOptions options);
+  ProgramTraits describe(Program program, JobOptions options);
 
   /// The options and help texts of one of its instructions. Waits for the network.
   ///

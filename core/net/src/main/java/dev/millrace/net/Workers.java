@@ -25,7 +25,7 @@ public interface Workers {
   default void awaitKnown() {}
 
   /// The node of the balancer itself, in a cluster.
-  default Optional<NodeId> here() {
+  default Optional<NodeId> localNode() {
     return Optional.empty();
   }
 

@@ -23,7 +23,7 @@ final class CommandNumbersTest {
       open.add(id);
       assertThat(id).isEqualTo(new CommandId(new Id128(1, 2), i, open.getFirst().number()));
       while (open.size() > random.nextInt(1, 50)) {
-        numbers.answered(open.remove(random.nextInt(open.size())));
+        numbers.completed(open.remove(random.nextInt(open.size())));
       }
     }
   }
@@ -32,7 +32,7 @@ final class CommandNumbersTest {
   void aCommandWaitsForOneThatIsTooFarBack() throws InterruptedException, ExecutionException {
     CommandId slow = numbers.next();
     for (int i = 1; i < CommandId.WINDOW; i++) {
-      numbers.answered(numbers.next());
+      numbers.completed(numbers.next());
     }
     CompletableFuture<CommandId> next = new CompletableFuture<>();
     Thread waiting =
@@ -48,7 +48,7 @@ final class CommandNumbersTest {
       Thread.onSpinWait();
     }
     assertThat(next).isNotDone();
-    numbers.answered(slow);
+    numbers.completed(slow);
     assertThat(next.get().unanswered()).isEqualTo(CommandId.WINDOW + 1);
   }
 }

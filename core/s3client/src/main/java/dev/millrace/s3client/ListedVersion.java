@@ -13,7 +13,7 @@ public record ListedVersion(
     String etag,
     long modifiedMillis) {
   /// Whether the version was stored without versioning.
-  public boolean isNull() {
+  public boolean isNullVersion() {
     return id.isEmpty() || id.equals("null");
   }
 }

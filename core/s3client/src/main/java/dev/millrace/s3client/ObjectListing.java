@@ -20,10 +20,10 @@ import java.util.stream.Stream;
 /// Lists the keys under a prefix in a remote bucket. Each call queries the server, and holds one
 /// page in memory at a time.
 ///
-/// @param server sends a request, like [S3Client#document]
+/// @param server sends a request, like [S3Client#response]
 /// @param versioned whether to list versions, which servers without versioning can't do
 public record ObjectListing(
-    Function<Request, Document> server, String bucket, String prefix, boolean versioned) {
+    Function<Request, BufferedResponse> server, String bucket, String prefix, boolean versioned) {
   /// @param next the query parameters for the next page; empty on the last page
   /// @param unfinished the key whose versions may continue on the next page
   private record Page(

@@ -36,7 +36,7 @@ import javax.net.ssl.SSLException;
 /// A client for an external S3 server. It uses path-style addressing, and doesn't follow redirects.
 /// Thread-safe.
 ///
-/// A request is retried for about three minutes while its error is [Refusal#temporary] or its
+/// A request is retried for about three minutes while its error is [ErrorResponse#temporary] or its
 /// connection breaks. A server that has never responded gets only a few attempts, because its
 /// address may be wrong. An unreachable server is reported as UNAVAILABLE.
 public final class S3Client {
@@ -64,12 +64,13 @@ public final class S3Client {
   /// A server's response, whose body hasn't been read yet.
   ///
   /// @param headers with names in lower case; each character of a value is one byte
-  /// @param refusal the error, or empty on success
-  public record Reply(Map<String, String> headers, InputStream body, Optional<Refusal> refusal) {
+  /// @param errorResponse the error, or empty on success
+  public record Reply(
+      Map<String, String> headers, InputStream body, Optional<ErrorResponse> errorResponse) {
     /// Returns this response if it is a success, and otherwise throws its error.
     public Reply required() {
-      if (refusal.isPresent()) {
-        throw refusal.get().failure();
+      if (errorResponse.isPresent()) {
+        throw errorResponse.get().failure();
       }
       return this;
     }
@@ -91,7 +92,7 @@ public final class S3Client {
   private final Clock clock;
   private final Consumer<Duration> pause;
   private final AtomicInteger givenUp = new AtomicInteger();
-  private volatile boolean answered;
+  private volatile boolean responded;
 
   /// Where requests go: the server, or its IP address.
   private volatile Url endpoint;
@@ -109,7 +110,7 @@ public final class S3Client {
 
   /// The names of all buckets.
   public List<String> buckets() {
-    return document(Request.get("", Map.of()))
+    return response(Request.get("", Map.of()))
         .read(
             "ListAllMyBucketsResult",
             xml ->
@@ -139,8 +140,8 @@ public final class S3Client {
   }
 
   /// Whether the server has ever responded. If so, a request fails only after minutes of retries.
-  public boolean hasAnswered() {
-    return answered;
+  public boolean hasResponded() {
+    return responded;
   }
 
   /// Returns a retry policy with a few attempts and this client's pauses, for callers that read a
@@ -150,20 +151,20 @@ public final class S3Client {
   }
 
   /// Sends a request whose response fits into memory.
-  public Document document(Request request) {
+  public BufferedResponse response(Request request) {
     return send(
         request,
         reply -> {
           try (InputStream in = reply.body()) {
             byte[] body = in.readNBytes(DOCUMENT_BYTES);
             String length = reply.header("content-length");
-            if (reply.refusal().isEmpty()
+            if (reply.errorResponse().isEmpty()
                 && !request.method().equals("HEAD")
                 && length.matches("\\d{1,9}")
                 && body.length < Math.min(Integer.parseInt(length), DOCUMENT_BYTES)) {
               throw new EOFException("the response was cut off");
             }
-            return new Document(Bytes.copyOf(body), reply.refusal(), reply.headers());
+            return new BufferedResponse(Bytes.copyOf(body), reply.errorResponse(), reply.headers());
           }
         });
   }
@@ -183,7 +184,7 @@ public final class S3Client {
             failure ->
                 failure.code() == ErrorCode.BUSY
                     || (failure.getCause() instanceof IOException cause
-                        && ((answered && !(cause instanceof SocketTimeoutException))
+                        && ((responded && !(cause instanceof SocketTimeoutException))
                             || silences.incrementAndGet() < FEW_ATTEMPTS)),
             () -> attempt(request, reader, attempts.incrementAndGet() == ATTEMPTS));
   }
@@ -191,7 +192,7 @@ public final class S3Client {
   private <T> T attempt(Request request, Reader<T> reader, boolean last) {
     try {
       Reply reply = sendOnce(request);
-      if (reply.refusal().filter(Refusal::temporary).isEmpty()) {
+      if (reply.errorResponse().filter(ErrorResponse::temporary).isEmpty()) {
         givenUp.set(0);
       } else if (!last || givenUp.incrementAndGet() >= MAX_GIVEN_UP) {
         throw new MillraceException(
@@ -207,7 +208,7 @@ public final class S3Client {
   private Reply sendOnce(Request request) throws IOException {
     Url to = endpoint;
     ExternalHttpClient.Reply reply = access.client().send(signed(request, to), IDLE_TIMEOUT);
-    answered = true;
+    responded = true;
     Map<String, String> headers = reply.headers();
     // An object's content may look like an error document, but an error response has no ETag.
     if (reply.success() && headers.containsKey("etag")) {
@@ -221,15 +222,15 @@ public final class S3Client {
           Optional.empty());
     }
     reply.body().close();
-    var refusal = Refusal.of(reply.status(), start, headers);
-    if (refusal.status() == 400
+    var errorResponse = ErrorResponse.of(reply.status(), start, headers);
+    if (errorResponse.status() == 400
         // house: MinIO refuses a `Host` with an underscore, and has no code of its own for that
-        && refusal.message().contains("invalid hostname")
+        && errorResponse.message().contains("invalid hostname")
         && !to.hasStandardHost()) {
       endpoint = to.byAddress();
       return sendOnce(request);
     }
-    return new Reply(headers, InputStream.nullInputStream(), Optional.of(refusal));
+    return new Reply(headers, InputStream.nullInputStream(), Optional.of(errorResponse));
   }
 
   private MillraceException unreached(IOException failure, Request request) {

@@ -9,9 +9,9 @@ import dev.millrace.http.Exchange;
 import dev.millrace.http.HttpConfig;
 import dev.millrace.http.HttpLimits;
 import dev.millrace.http.HttpServer;
-import dev.millrace.http.Proxies;
 import dev.millrace.http.Response;
-import dev.millrace.http.tls.OwnCertificate;
+import dev.millrace.http.TrustedProxies;
+import dev.millrace.http.tls.SelfSignedCertificateStore;
 import dev.millrace.http.tls.ServerCertificates;
 import dev.millrace.testkit.TunnelProxy;
 import java.io.IOException;
@@ -52,7 +52,9 @@ final class S3ClientTest {
 
   @BeforeEach
   void open(@TempDir Path tls) throws IOException {
-    var own = new OwnCertificate(tls, () -> List.of(HOST, "old_store.invalid"), Clock.system());
+    var own =
+        new SelfSignedCertificateStore(
+            tls, () -> List.of(HOST, "old_store.invalid"), Clock.system());
     var _ = own.key();
     var certificates = new ServerCertificates(Optional.empty(), own, own::key);
     server =
@@ -64,7 +66,7 @@ final class S3ClientTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(certificates::context),
-                Proxies.NONE,
+                TrustedProxies.NONE,
                 HttpLimits.standard()),
             this::answer,
             (status, _, _) -> new Response(status, Map.of(), new byte[0]),

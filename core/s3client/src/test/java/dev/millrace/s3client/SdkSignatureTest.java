@@ -79,7 +79,7 @@ final class SdkSignatureTest {
       for (int round = 0; round < Seeds.rounds(4); round++) {
         int[] text = random.ints(12, 0, LETTERS.length).map(i -> LETTERS[i]).toArray();
         for (Request request : kinds(client, new String(text, 0, text.length))) {
-          var _ = client.document(request);
+          var _ = client.response(request);
           SdkHttpFullRequest sent = arrived.remove();
           assertThat(sent.headers())
               .as("%s", request)

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// A date that is valid in only one order, such as `25/04/2024`, settles it. So does a recording
 /// that passes midnight. For example, `05/04/2024 23:59` and `06/04/2024 00:00` are a minute apart
 /// if the day comes first, but a month apart otherwise, so the day comes first. If every row is
-/// dated `05/04/2024`, nothing shows the order, and [#decide] throws [OpenDoubts] to ask the user.
+/// dated `05/04/2024`, nothing shows the order, and [#decide] throws [AmbiguousFileException] to
+/// ask the user.
 public final class DateOrder {
   private static final List<TimeFormat> ORDERS =
       List.of(TimeFormat.DAY_FIRST, TimeFormat.MONTH_FIRST, TimeFormat.YEAR_FIRST);
@@ -57,7 +58,7 @@ public final class DateOrder {
   /// Returns the inferred order.
   ///
   /// @param warnings receives any assumption that was made
-  /// @throws OpenDoubts if the dates are ambiguous
+  /// @throws AmbiguousFileException if the dates are ambiguous
   public TimeFormat decide(String file, Consumer<String> warnings) {
     if (yearMayBeFirst && continuous.equals(Set.of(TimeFormat.YEAR_FIRST))) {
       return TimeFormat.YEAR_FIRST;
@@ -74,9 +75,9 @@ public final class DateOrder {
     if (shown.isEmpty() && unclear.count() * 10 <= dates) {
       return fixed;
     }
-    throw new OpenDoubts(
+    throw new AmbiguousFileException(
         file,
-        new Doubt(
+        new FormatQuestion(
             "clock.format",
             onlyValid.isEmpty()
                 ? unclear.place() + ": all dates fit both orders of day and month"
@@ -84,7 +85,8 @@ public final class DateOrder {
             ORDERS.stream()
                 .limit(yearMayBeFirst ? 3 : 2)
                 .map(order ->
-                    new Doubt.Choice(order.word(), "the " + order.word().replace("-", " comes ")))
+                    new FormatQuestion.Choice(
+                        order.word(), "the " + order.word().replace("-", " comes ")))
                 .toList()));
   }
 }

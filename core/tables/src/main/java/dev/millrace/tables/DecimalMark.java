@@ -9,13 +9,15 @@ import java.util.regex.Pattern;
 ///
 /// For example, in a file separated by semicolons, `1.250` proves nothing, because the point may be
 /// a thousands separator. If the file also contains `36,6`, the decimal mark is the comma. If no
-/// other number has a mark, [#doubt] returns a question. It also does so when each mark appears in
-/// more than a fifth of the unambiguous decimal numbers.
+/// other number has a mark, [#question] returns a question. It also does so when each mark appears
+/// in more than a fifth of the unambiguous decimal numbers.
 public final class DecimalMark {
   private static final Pattern MAY_BE_GROUPED = Pattern.compile("-?[1-9]\\d{0,2}[.,]\\d{3}");
   private static final Pattern TWO_WHOLE_NUMBERS = Pattern.compile("(?:^|,)-?\\d+,\\d+(?:,|$)");
-  private static final Doubt.Choice POINT = new Doubt.Choice("point", "decimals follow a point");
-  private static final Doubt.Choice COMMA = new Doubt.Choice("comma", "decimals follow a comma");
+  private static final FormatQuestion.Choice POINT =
+      new FormatQuestion.Choice("point", "decimals follow a point");
+  private static final FormatQuestion.Choice COMMA =
+      new FormatQuestion.Choice("comma", "decimals follow a comma");
 
   private final Dialect dialect;
   private final Occurrences points = new Occurrences();
@@ -54,14 +56,14 @@ public final class DecimalMark {
         || points.count() + commas.count() > 0;
   }
 
-  /// The decimal mark, or the likelier one if there is an open question ([#doubt]).
+  /// The decimal mark, or the likelier one if there is an open question ([#question]).
   public char mark() {
     return dialect.decimal().map("comma"::equals).orElse(commas.count() > points.count())
         ? ','
         : '.';
   }
 
-  public Optional<Doubt> doubt() {
+  public Optional<FormatQuestion> question() {
     long marked = points.count() + commas.count();
     if (dialect.decimal().isPresent()) {
       return Optional.empty();
@@ -70,7 +72,7 @@ public final class DecimalMark {
       return ask(
           "%s, more cells than the header: commas seem to be both the separator and the decimal mark. Save the file with semicolons, or else"
               .formatted(splitNumbers.place()),
-          new Doubt.Choice(
+          new FormatQuestion.Choice(
               "point",
               splitNumbers.count() * 2 > rows
                   ? "the further cells are columns without names"
@@ -96,7 +98,7 @@ public final class DecimalMark {
         : Optional.empty();
   }
 
-  private static Optional<Doubt> ask(String question, Doubt.Choice... choices) {
-    return Optional.of(new Doubt("dialect.decimal", question, List.of(choices)));
+  private static Optional<FormatQuestion> ask(String question, FormatQuestion.Choice... choices) {
+    return Optional.of(new FormatQuestion("dialect.decimal", question, List.of(choices)));
   }
 }

@@ -76,7 +76,7 @@ public final class Table {
       Section first,
       List<String> names) {
     if (names.size() > MAX_COLUMNS) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           file, "it has more than 4,096 columns", "remove those that are not needed");
     }
     this.file = file;
@@ -133,7 +133,7 @@ public final class Table {
       }
       table = wider;
     }
-    throw new BadRecording(
+    throw new UnreadableTableException(
         file, "its headers can't be told from its rows", "give a table with one header");
   }
 
@@ -178,7 +178,7 @@ public final class Table {
   }
 
   /// Whether most rows have fewer cells than the header, and their last cells count as empty.
-  public boolean ragged() {
+  public boolean hasShortRows() {
     return first.leastCells()
         < Math.min(
             first.columns().size(), start.names().isEmpty() ? MAX_COLUMNS : start.names().size());

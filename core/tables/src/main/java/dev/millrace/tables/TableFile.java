@@ -50,7 +50,8 @@ public final class TableFile {
     Charset charset = stated.encoding().map(Charset::forName).orElseGet(() -> charset(head));
     String text = new String(head, charset);
     if (text.chars().limit(32).anyMatch(c -> c == 0)) {
-      throw new BadRecording(file.name(), "not a text file", "save it as CSV or as xlsx");
+      throw new UnreadableTableException(
+          file.name(), "not a text file", "save it as CSV or as xlsx");
     }
     String separator = stated.separator().orElseGet(() -> String.valueOf(Separator.of(text)));
     return new Rows.Opener() {
@@ -75,8 +76,9 @@ public final class TableFile {
     };
   }
 
-  public static BadRecording damaged(String file) {
-    return new BadRecording(file, "it is damaged or ends too early", "store the whole file again");
+  public static UnreadableTableException damaged(String file) {
+    return new UnreadableTableException(
+        file, "it is damaged or ends too early", "store the whole file again");
   }
 
   /// Returns a file's contents, decompressed if its first bytes show a compression format.

@@ -24,8 +24,8 @@ public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line firs
   /// the end of the title.
   ///
   /// @param check throws if the work is cancelled
-  /// @throws BadRecording if the file is empty, damaged or not text
-  /// @throws OpenDoubts if a workbook has several sheets
+  /// @throws UnreadableTableException if the file is empty, damaged or not text
+  /// @throws AmbiguousFileException if a workbook has several sheets
   public static TableHead of(Source file, Dialect stated, Runnable check) throws IOException {
     var reader = new Reader(file, stated.encoding(), check);
     Rows.Opener found = TableFile.of(file, stated, Rows.Bounds.FREE_TEXT);

@@ -38,7 +38,7 @@ public record TableStart(
   /// Reads the first rows.
   ///
   /// @param check throws when the work is cancelled
-  /// @throws BadRecording when the file has no row
+  /// @throws UnreadableTableException when the file has no row
   public static TableStart of(String file, Rows.Opener table, HeaderHints hints, Runnable check)
       throws IOException {
     return after(file, table, hints, 0, check);
@@ -117,7 +117,7 @@ public record TableStart(
     }
     first = Math.max(first, frontMatterRows(rows));
     if (first == rows.size()) {
-      throw new BadRecording(file, "it is empty", "export it again");
+      throw new UnreadableTableException(file, "it is empty", "export it again");
     }
     var search = new Search(rows.subList(first, rows.size()), hints);
     int at = search.header();

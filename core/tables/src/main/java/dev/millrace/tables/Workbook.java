@@ -74,8 +74,9 @@ final class Workbook implements Rows.Opener {
     return new Workbook(file.name(), file.bytes(0, MAX_BYTES), decimal, sheet);
   }
 
-  private static BadRecording tooLarge(String file) {
-    return new BadRecording(file, "a workbook, and its texts, may have 32 MiB", "save it as CSV");
+  private static UnreadableTableException tooLarge(String file) {
+    return new UnreadableTableException(
+        file, "a workbook, and its texts, may have 32 MiB", "save it as CSV");
   }
 
   @Override
@@ -169,18 +170,20 @@ final class Workbook implements Rows.Opener {
       }
     }
     if (filled.isEmpty()) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           file,
           sheet.map(name -> "no sheet '" + name + "'").orElse("no sheet has rows"),
           "check the file");
     }
     if (filled.size() > 1) {
-      List<Doubt.Choice> choices =
-          filled.stream().map(one -> new Doubt.Choice(one.getName(), "this sheet")).toList();
-      throw new OpenDoubts(
+      List<FormatQuestion.Choice> choices =
+          filled.stream()
+              .map(one -> new FormatQuestion.Choice(one.getName(), "this sheet"))
+              .toList();
+      throw new AmbiguousFileException(
           file,
           List.of(
-              new Doubt(
+              new FormatQuestion(
                   "dialect.sheet", "several sheets have rows, and one is analysed", choices)));
     }
     return filled.getFirst();
@@ -224,10 +227,11 @@ final class Workbook implements Rows.Opener {
   private <T> T parsing(Step<T> step) {
     try {
       return step.run();
-    } catch (BadRecording | OpenDoubts e) {
+    } catch (UnreadableTableException | AmbiguousFileException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
-      throw new BadRecording(file, "not a readable xlsx workbook", "save it again, or as CSV");
+      throw new UnreadableTableException(
+          file, "not a readable xlsx workbook", "save it again, or as CSV");
     }
   }
 }

@@ -4,8 +4,8 @@
 /// Start with `TableFile`, which opens a `Source` as `Rows`. `TableStart` separates the title and
 /// header from the data, and `Table` then yields the rows under one list of columns. Queries and
 /// previews use `TableHead` instead. `DecimalMark` and `DateOrder` infer how values are written. If
-/// a file is ambiguous, the package asks the user by throwing `OpenDoubts`, and if it is
-/// unreadable, it throws `BadRecording`.
+/// a file is ambiguous, the package asks the user by throwing `AmbiguousFileException`, and if it
+/// is unreadable, it throws `UnreadableTableException`.
 @NullMarked
 package dev.millrace.tables;
 

@@ -50,14 +50,14 @@ final class TableFileTest {
     assertThat(read(packed.toByteArray())).isEqualTo(CELLS);
     assertThat(read(Zstd.compress(TEXT.getBytes(UTF_8)))).isEqualTo(CELLS);
     assertThatThrownBy(() -> read(Arrays.copyOf(packed.toByteArray(), 50)))
-        .isInstanceOf(BadRecording.class)
+        .isInstanceOf(UnreadableTableException.class)
         .hasMessageContaining("ends too early");
   }
 
   @Test
   void aCellBeyondTheLastColumnIsRefusedBeforeItTakesMemory() {
     assertThatThrownBy(() -> read(workbook("<row r='1'><c r='ZZZZZZ1'><v>1</v></c></row>")))
-        .isInstanceOf(BadRecording.class)
+        .isInstanceOf(UnreadableTableException.class)
         .hasMessageContaining("not a readable xlsx");
   }
 

@@ -5,7 +5,7 @@ import dev.millrace.base.Check;
 import dev.millrace.base.Limits;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.VolumeId;
-import dev.millrace.wire.volume.RecordShape;
+import dev.millrace.wire.volume.RecordLayout;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,11 +25,11 @@ import java.util.Optional;
 /// ```
 ///
 /// @param chunks the chunks, each of which has a single frame
-public record ChunkBatch(List<SealedChunk> chunks) {
+public record ChunkBatch(List<EncryptedChunk> chunks) {
   public static final int MAX_CHUNKS = 64;
 
   /// The limit of [#sizeBytes].
-  public static final int MAX_BYTES = 8 * SealedChunk.SEALED_FRAME_BYTES;
+  public static final int MAX_BYTES = 8 * EncryptedChunk.ENCRYPTED_FRAME_BYTES;
 
   private static final int ENTRY_BYTES = Long.BYTES + 2 * Integer.BYTES;
 
@@ -37,7 +37,7 @@ public record ChunkBatch(List<SealedChunk> chunks) {
     chunks = List.copyOf(chunks);
     Check.that(!chunks.isEmpty() && chunks.size() <= MAX_CHUNKS, "%d chunks", chunks.size());
     int sizeBytes = 0;
-    for (SealedChunk chunk : chunks) {
+    for (EncryptedChunk chunk : chunks) {
       Check.that(
           chunk.id().volumeNumber() == chunks.getFirst().id().volumeNumber() && takes(chunk),
           "chunk %s in a batch",
@@ -48,13 +48,13 @@ public record ChunkBatch(List<SealedChunk> chunks) {
   }
 
   /// Whether a chunk is small enough to be part of a batch.
-  public static boolean takes(SealedChunk chunk) {
+  public static boolean takes(EncryptedChunk chunk) {
     return chunk.plainBytes() <= Limits.FRAME_BYTES;
   }
 
   /// What a chunk adds to the size of a batch.
-  public static int sizeBytes(SealedChunk chunk) {
-    return ENTRY_BYTES + chunk.recovery().length() + chunk.sealedBytes();
+  public static int sizeBytes(EncryptedChunk chunk) {
+    return ENTRY_BYTES + chunk.recovery().length() + chunk.encryptedBytes();
   }
 
   /// The length of the table and all frames.
@@ -71,12 +71,12 @@ public record ChunkBatch(List<SealedChunk> chunks) {
     return new ChunkBatch(
         chunks.stream()
             .map(it ->
-                new SealedChunk(
+                new EncryptedChunk(
                     it.id(),
                     it.plainBytes(),
                     it.recovery(),
-                    Arrays.copyOf(it.buffer(), it.sealedBytes()),
-                    it.sealedBytes()))
+                    Arrays.copyOf(it.buffer(), it.encryptedBytes()),
+                    it.encryptedBytes()))
             .toList());
   }
 
@@ -84,7 +84,7 @@ public record ChunkBatch(List<SealedChunk> chunks) {
     ByteBuffer table =
         ByteBuffer.allocate(
             chunks.stream().mapToInt(chunk -> ENTRY_BYTES + chunk.recovery().length()).sum());
-    for (SealedChunk chunk : chunks) {
+    for (EncryptedChunk chunk : chunks) {
       table.putLong(chunk.id().local()).putInt(chunk.plainBytes());
       table.putInt(chunk.recovery().length()).put(chunk.recovery().toArray());
     }
@@ -100,7 +100,7 @@ public record ChunkBatch(List<SealedChunk> chunks) {
       return Optional.empty();
     }
     var in = new DataInputStream(source);
-    List<SealedChunk> chunks = new ArrayList<>(count);
+    List<EncryptedChunk> chunks = new ArrayList<>(count);
     long leftBytes = sizeBytes;
     while (chunks.size() < count) {
       if (leftBytes < ENTRY_BYTES) {
@@ -110,22 +110,23 @@ public record ChunkBatch(List<SealedChunk> chunks) {
       var id = new ChunkId(volume.value(), entry.getLong());
       int plainBytes = entry.getInt();
       int recoveryBytes = entry.getInt();
-      int sealedBytes = SealedChunk.sealedLength(plainBytes);
-      leftBytes -= (long) ENTRY_BYTES + recoveryBytes + sealedBytes;
+      int encryptedBytes = EncryptedChunk.encryptedLength(plainBytes);
+      leftBytes -= (long) ENTRY_BYTES + recoveryBytes + encryptedBytes;
       if (plainBytes < 1
           || plainBytes > Limits.FRAME_BYTES
           || recoveryBytes < 0
-          || recoveryBytes > RecordShape.MAX_RECOVERY_BYTES
+          || recoveryBytes > RecordLayout.MAX_RECOVERY_BYTES
           || leftBytes < 0) {
         return Optional.empty();
       }
       Bytes recovery = Bytes.copyOf(exactly(in, recoveryBytes));
-      chunks.add(new SealedChunk(id, plainBytes, recovery, new byte[sealedBytes], sealedBytes));
+      chunks.add(
+          new EncryptedChunk(id, plainBytes, recovery, new byte[encryptedBytes], encryptedBytes));
     }
     if (leftBytes != 0) {
       return Optional.empty();
     }
-    for (SealedChunk chunk : chunks) {
+    for (EncryptedChunk chunk : chunks) {
       in.readFully(chunk.buffer());
     }
     return Optional.of(new ChunkBatch(chunks));

@@ -10,15 +10,15 @@ import dev.millrace.model.DiskId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
-import dev.millrace.wire.seal.MasterKeys;
-import dev.millrace.wire.seal.RecoveryCodec;
-import dev.millrace.wire.seal.RecoveryHeader;
+import dev.millrace.wire.crypto.MasterKeys;
+import dev.millrace.wire.crypto.RecoveryCodec;
+import dev.millrace.wire.crypto.RecoveryHeader;
 import dev.millrace.wire.volume.DiskIdentity;
 import dev.millrace.wire.volume.FencingToken;
 import dev.millrace.wire.volume.IndexCodec;
 import dev.millrace.wire.volume.RecordCodec;
 import dev.millrace.wire.volume.RecordHeader;
-import dev.millrace.wire.volume.RecordShape;
+import dev.millrace.wire.volume.RecordLayout;
 import dev.millrace.wire.volume.SegmentHeader;
 import dev.millrace.wire.volume.VolumeEpoch;
 import java.nio.file.Path;
@@ -56,7 +56,7 @@ final class FeatureFormatTest {
                     digest(
                         RecordCodec.encode(
                             new RecordHeader.Chunk(
-                                CHUNK, 12, new RecordShape(200_000, 150), 13, PLACE))),
+                                CHUNK, 12, new RecordLayout(200_000, 150), 13, PLACE))),
                 "tombstone",
                     digest(
                         RecordCodec.encode(new RecordHeader.Tombstone(CHUNK, 12, 11, 4096, PLACE))),
@@ -96,7 +96,9 @@ final class FeatureFormatTest {
             true,
             keys.newDataKey());
 
-    assertThat(new RecoveryCodec(keys).seal(CHUNK, recovery).toArray()).startsWith(1).hasSize(139);
+    assertThat(new RecoveryCodec(keys).encrypt(CHUNK, recovery).toArray())
+        .startsWith(1)
+        .hasSize(139);
   }
 
   private static String digest(byte[] bytes) throws NoSuchAlgorithmException {

@@ -51,7 +51,7 @@ public final class CommandLine {
       return status;
     } catch (UsageException e) {
       String why = String.valueOf(e.getMessage());
-      Session.complain(terminal, e.whole() ? why : prefix(name) + why + seeAlso(why, name));
+      Session.printError(terminal, e.whole() ? why : prefix(name) + why + seeAlso(why, name));
       return ExitStatus.WRONG_USAGE;
     } catch (MillraceException e) {
       return failed(e, terminal, out);
@@ -61,14 +61,14 @@ public final class CommandLine {
           terminal,
           out);
     } catch (OutOfMemoryError e) {
-      Session.complain(
+      Session.printError(
           terminal,
           "limits: %s: raise this user's limits (ulimit -u, ulimit -v), or -Xmx in MILLRACE_JAVA_OPTS"
               .formatted(e.getMessage()));
       trace(e, terminal);
       return ExitStatus.FAILED;
     } catch (RuntimeException | Error e) {
-      Session.complain(
+      Session.printError(
           terminal,
           "internal error: "
               + e
@@ -110,12 +110,12 @@ public final class CommandLine {
   private static void run(Command command, Arguments arguments, Session session) {
     try {
       for (String option : arguments.ignoredOptions()) {
-        session.remark(option + " has no effect with this action and was ignored: see --help");
+        session.printNotice(option + " has no effect with this action and was ignored: see --help");
       }
       command.run(arguments, session);
     } catch (MillraceException e) {
       String message = String.valueOf(e.getMessage());
-      String named = session.named(message);
+      String named = session.addMachineNames(message);
       throw named.equals(message) ? e : new MillraceException(e.code(), named, e);
     }
   }
@@ -169,7 +169,7 @@ public final class CommandLine {
     if (BrokenPipe.is(named)) {
       return ExitStatus.READER_GONE;
     }
-    Session.complain(terminal, String.valueOf(named.getMessage()));
+    Session.printError(terminal, String.valueOf(named.getMessage()));
     FailureLog.print(named, terminal);
     trace(named, terminal);
     return ExitStatus.FAILED;
@@ -180,9 +180,9 @@ public final class CommandLine {
       return;
     }
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      Session.complain(terminal, cause.toString());
+      Session.printError(terminal, cause.toString());
       for (StackTraceElement element : cause.getStackTrace()) {
-        Session.complain(terminal, "  at " + element);
+        Session.printError(terminal, "  at " + element);
       }
     }
   }

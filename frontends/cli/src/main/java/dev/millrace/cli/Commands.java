@@ -88,11 +88,11 @@ final class Commands {
   record Summary(String name, String arguments, String text) {}
 
   /// The commands under one heading of that list.
-  record Subject(String title, List<Summary> commands) {}
+  record Category(String title, List<Summary> commands) {}
 
-  static final List<Subject> SUBJECTS =
+  static final List<Category> SUBJECTS =
       List.of(
-          new Subject(
+          new Category(
               "Files",
               List.of(
                   new Summary(
@@ -120,7 +120,7 @@ final class Commands {
                       "import", "s3 URL", "Copy buckets from an S3 server, or users from MinIO"),
                   new Summary("mount", "BUCKET[/PREFIX] DIR", "Mount a bucket as a local folder"),
                   new Summary("share", "BUCKET/KEY", "Create, list or revoke share links"))),
-          new Subject(
+          new Category(
               "Buckets",
               List.of(
                   new Summary("mb", "BUCKET…", "Create buckets"),
@@ -132,7 +132,7 @@ final class Commands {
                   new Summary("quota", "BUCKET", "Show or set a bucket's quota"),
                   new Summary("keep", "BUCKET", "Show or set how long a bucket keeps versions"),
                   new Summary("why", "BUCKET/KEY", "Explain when a file expires, and why"))),
-          new Subject(
+          new Category(
               "Jobs",
               List.of(
                   new Summary("run", "PROGRAM INPUT…", "Run a program on local or stored files"),
@@ -160,14 +160,14 @@ final class Commands {
                       "Manage container images, conda environments and venvs"),
                   new Summary(
                       "inputs", "[free]", "List or delete local files uploaded as job inputs"))),
-          new Subject(
+          new Category(
               "Patient-monitor data",
               List.of(
                   new Summary(
                       "analyse", "INPUT… -o DIR", "Clean and analyse data from patient monitors"),
                   new Summary("analyze", "INPUT… -o DIR", "Alias for analyse"),
                   new Summary("templates", "[propose|add …]", "Manage analysis templates"))),
-          new Subject(
+          new Category(
               "Accounts",
               List.of(
                   new Summary("login", "URL", "Log in to a server and send later commands to it"),
@@ -186,7 +186,7 @@ final class Commands {
                       "audit", "[verify]", "Show the audit log of sign-ins, changes and downloads"),
                   new Summary(
                       "records", "export KIND", "Export accounts, links or the audit log"))),
-          new Subject(
+          new Category(
               "Running a node",
               List.of(
                   new Summary("up", "[--detach]", "Start the node"),
@@ -203,7 +203,7 @@ final class Commands {
                   new Summary("monitors", "", "List monitors and their processes"),
                   new Summary("sandbox", "", "Show or set the sandbox level that jobs require"),
                   new Summary("doctor", "", "Diagnose sandbox or network problems"))),
-          new Subject(
+          new Category(
               "Health and recovery",
               List.of(
                   new Summary("health", "", "Report problems with the store and how to fix them"),
@@ -219,7 +219,7 @@ final class Commands {
                       "catalog",
                       "restore|rebuild|undo",
                       "Restore or rebuild the catalog (metadata database)"))),
-          new Subject(
+          new Category(
               "Cluster",
               List.of(
                   new Summary("local", "N", "Run a cluster of N nodes on this machine"),
@@ -236,7 +236,7 @@ final class Commands {
                   new Summary("remove", "NODE", "Remove a node from the cluster"),
                   new Summary(
                       "upgrade", "finish", "Finish an upgrade by enabling the new data format"))),
-          new Subject(
+          new Category(
               "Volunteers and clients",
               List.of(
                   new Summary(
@@ -244,7 +244,7 @@ final class Commands {
                   new Summary(
                       "volunteer", "URL", "Contribute this PC's spare CPU time to a cluster"),
                   new Summary("clients", "[add|revoke …]", "Manage keys for ZeroMQ clients"))),
-          new Subject(
+          new Category(
               "Help",
               List.of(
                   new Summary("help", "[COMMAND|PROGRAM]", "Show help for a command or program"),
@@ -263,8 +263,8 @@ final class Commands {
 
   private static List<Summary> all() {
     List<Summary> all = new ArrayList<>();
-    for (Subject subject : SUBJECTS) {
-      all.addAll(subject.commands());
+    for (Category category : SUBJECTS) {
+      all.addAll(category.commands());
     }
     return all;
   }

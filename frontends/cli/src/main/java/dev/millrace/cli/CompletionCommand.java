@@ -7,7 +7,7 @@ import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.StoredListing;
 import dev.millrace.cli.command.Syntax;
-import dev.millrace.cli.command.Values;
+import dev.millrace.cli.command.ValueParser;
 import dev.millrace.cli.help.BashCompletion;
 import dev.millrace.cli.help.Manual;
 import dev.millrace.cli.help.ZshCompletion;
@@ -56,7 +56,7 @@ final class CompletionCommand implements Command {
               .filter(id -> id.startsWith(beginning))
               .forEach(session::line);
       default -> {
-        String shell = Values.oneOf(Values.WORD, words.getFirst(), "bash", "zsh");
+        String shell = ValueParser.oneOf(ValueParser.WORD, words.getFirst(), "bash", "zsh");
         Manual manual = CommandPages.manual(session);
         String script = shell.equals("zsh") ? ZshCompletion.of(manual) : BashCompletion.of(manual);
         session.line(script.stripTrailing());

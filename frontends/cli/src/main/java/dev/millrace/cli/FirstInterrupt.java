@@ -22,7 +22,7 @@ final class FirstInterrupt implements Terminal.Registration {
   ///
   /// @param signal the signal's name without `SIG`
   /// @param action runs on another thread, after the usual handler has been restored
-  static Terminal.Registration divert(String signal, Runnable action) {
+  static Terminal.Registration interceptOnce(String signal, Runnable action) {
     FirstInterrupt first = new FirstInterrupt(signal);
     first.register(action);
     return first;

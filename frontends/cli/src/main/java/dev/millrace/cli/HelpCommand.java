@@ -72,9 +72,9 @@ final class HelpCommand implements Command {
     StringBuilder text =
         new StringBuilder(
             "Millrace stores files and runs programs on the machines where the data is.\n");
-    for (Commands.Subject subject : Commands.SUBJECTS) {
-      text.append('\n').append(subject.title()).append(":\n");
-      for (Commands.Summary summary : subject.commands()) {
+    for (Commands.Category category : Commands.SUBJECTS) {
+      text.append('\n').append(category.title()).append(":\n");
+      for (Commands.Summary summary : category.commands()) {
         String call = summary.name() + " " + summary.arguments();
         text.append(String.format("  millrace %-26s %s%n", call, summary.text()));
       }

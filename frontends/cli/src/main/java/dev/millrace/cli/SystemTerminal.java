@@ -72,13 +72,13 @@ final class SystemTerminal implements Terminal.Interrupts {
 
   @Override
   public Terminal.Registration insteadOfNext(Runnable action) {
-    return FirstInterrupt.divert("INT", action);
+    return FirstInterrupt.interceptOnce("INT", action);
   }
 
   @Override
   public Terminal.Registration insteadOfTermination(Runnable action) {
-    Terminal.Registration terminate = FirstInterrupt.divert("TERM", action);
-    Terminal.Registration hangUp = FirstInterrupt.divert("HUP", action);
+    Terminal.Registration terminate = FirstInterrupt.interceptOnce("TERM", action);
+    Terminal.Registration hangUp = FirstInterrupt.interceptOnce("HUP", action);
     return () -> {
       terminate.close();
       hangUp.close();

@@ -31,18 +31,18 @@ final class CommandReferenceTest {
 
   @Test
   void theReferencePageIsUpToDate() throws IOException {
-    for (Commands.Subject subject : Commands.SUBJECTS) {
+    for (Commands.Category category : Commands.SUBJECTS) {
       String links =
-          subject.commands().stream()
+          category.commands().stream()
               .map(command -> "[%1$s](#millrace-%1$s)".formatted(command.name()))
               .collect(joining(", "));
-      page.append("| %s | %s |\n".formatted(subject.title(), links));
+      page.append("| %s | %s |\n".formatted(category.title(), links));
     }
     page.append("\n## Options for all commands\n");
     options(Syntax.common());
-    for (Commands.Subject subject : Commands.SUBJECTS) {
-      page.append("\n## ").append(subject.title()).append('\n');
-      subject.commands().forEach(command -> command(CommandPages.syntax(command.name()).page()));
+    for (Commands.Category category : Commands.SUBJECTS) {
+      page.append("\n## ").append(category.title()).append('\n');
+      category.commands().forEach(command -> command(CommandPages.syntax(command.name()).page()));
     }
     GeneratedPage.check("commands.md", page.toString(), CommandReferenceTest.class);
   }

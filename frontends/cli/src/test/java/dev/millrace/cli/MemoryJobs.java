@@ -24,8 +24,8 @@ import dev.millrace.model.JobSpread;
 import dev.millrace.model.JobState;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
-import dev.millrace.model.Missing;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
@@ -324,7 +324,7 @@ public final class MemoryJobs implements Jobs {
     return jobs.stream()
         .filter(job -> job.job().id().equals(id))
         .findFirst()
-        .orElseThrow(() -> Missing.job(id));
+        .orElseThrow(() -> NotFoundErrors.job(id));
   }
 
   @Override

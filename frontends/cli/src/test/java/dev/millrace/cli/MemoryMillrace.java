@@ -13,8 +13,8 @@ import dev.millrace.client.Jobs;
 import dev.millrace.client.Millrace;
 import dev.millrace.cluster.OpenVolumes;
 import dev.millrace.content.ContentWriter;
+import dev.millrace.content.EncryptedContentStore;
 import dev.millrace.content.LocalFiles;
-import dev.millrace.content.SealedContentStore;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.DiskId;
@@ -29,8 +29,8 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.WrappedKey;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.cluster.LedgerReport;
@@ -62,8 +62,8 @@ public final class MemoryMillrace implements Millrace {
   public final WatchedLeases leases =
       new WatchedLeases(
           new OpenVolumes(catalog, nodes.volumes(), LostChunks.NONE, new SecureRandom()));
-  private final SealedContentStore content =
-      new SealedContentStore(
+  private final EncryptedContentStore content =
+      new EncryptedContentStore(
           catalog,
           nodes,
           leases,
@@ -98,7 +98,7 @@ public final class MemoryMillrace implements Millrace {
     VersionId id = new VersionId(ids.timeOrdered());
     WrappedKey dataKey = content.newDataKey();
     ContentWriter writer =
-        content.write(new WriteOrder(bucket, key, id, dataKey, 0, true, true, false));
+        content.write(new VersionWriteSpec(bucket, key, id, dataKey, 0, true, true, false));
     writer.write(bytes, 0, bytes.length);
     ContentWriter.Written written = writer.finish(true);
     Stored stored =

@@ -36,7 +36,7 @@ import dev.millrace.console.jobs.RulePages;
 import dev.millrace.console.live.EventStream;
 import dev.millrace.console.live.LiveData;
 import dev.millrace.console.overview.OverviewPage;
-import dev.millrace.console.share.ColleaguePages;
+import dev.millrace.console.share.AccountSharePages;
 import dev.millrace.console.share.LinkPages;
 import dev.millrace.console.share.SharePages;
 import dev.millrace.console.sql.SqlPages;
@@ -71,7 +71,7 @@ public final class Console {
     SharePages.addTo(routes, access, images);
     ShareDialog.addTo(routes);
     LinkPages.addTo(routes);
-    ColleaguePages.addTo(routes, access);
+    AccountSharePages.addTo(routes, access);
     JobForm.addTo(routes);
     RulePages.addTo(routes);
     SqlPages.addTo(routes);

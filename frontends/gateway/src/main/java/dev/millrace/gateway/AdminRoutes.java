@@ -27,12 +27,12 @@ final class AdminRoutes {
   static final List<CustomRoute<AdminRoutes>> ROUTES =
       List.of(
           RouteSchema.of("list-nodes", "GET /nodes", "Shows the node that handles the request")
-              .answers(AdminSchemas.Nodes.class)
+              .responds(AdminSchemas.Nodes.class)
               .handledBy(AdminRoutes::nodes),
           RouteSchema.at(
                   "add-disk", "POST", DISKS, "Adds a disk to the node that handles the request")
               .takes(AdminSchemas.NewDisk.class)
-              .answers(AdminSchemas.Disk.class)
+              .responds(AdminSchemas.Disk.class)
               .handledBy(AdminRoutes::addDisk),
           RouteSchema.at(
                   "remove-disk",
@@ -40,31 +40,31 @@ final class AdminRoutes {
                   DISKS,
                   "Removes a missing disk from the node that handles the request")
               .requiredQuery("path", "The disk's path")
-              .answersNothing()
+              .respondsNoContent()
               .handledBy(AdminRoutes::removeDisk),
           RouteSchema.of("ledger", "GET /ledger", "Counts file versions by redundancy state")
               .query(
                   "current",
                   boolean.class,
                   "Check the disks first, and wait for the count to finish")
-              .answers(ClusterSchemas.Ledger.class)
+              .responds(ClusterSchemas.Ledger.class)
               .handledBy(AdminRoutes::ledger),
           RouteSchema.of("rotate-key", "POST /keys/rotate", "Rotates the master key")
-              .answers(AdminSchemas.KeyRotation.class)
+              .responds(AdminSchemas.KeyRotation.class)
               .handledBy(AdminRoutes::rotateKey),
           RouteSchema.at(
                   "scrub",
                   "POST",
                   SCRUB,
                   "Verifies the chunks of the node that handles the request")
-              .answers(AdminSchemas.Scrub.class)
+              .responds(AdminSchemas.Scrub.class)
               .handledBy(AdminRoutes::scrub),
           RouteSchema.of("scrub-all", "POST /scrub/all", "Verifies the chunks of all nodes")
-              .answers(AdminSchemas.Scrubs.class)
+              .responds(AdminSchemas.Scrubs.class)
               .handledBy(AdminRoutes::scrubAll),
           RouteSchema.at(
                   "doctor", "GET", DOCTOR, "Tests the sandbox of the node that handles the request")
-              .answers(AdminSchemas.Checkup.class)
+              .responds(AdminSchemas.Checkup.class)
               .handledBy(AdminRoutes::doctor),
           RouteSchema.at(
                   "accept-sandbox-level",
@@ -72,7 +72,7 @@ final class AdminRoutes {
                   ACCEPT_LEVEL,
                   "Accepts a lower sandbox level on the node that handles the request")
               .takes(AdminSchemas.AcceptedLevel.class)
-              .answers(AdminSchemas.AcceptedLevel.class)
+              .responds(AdminSchemas.AcceptedLevel.class)
               .handledBy(AdminRoutes::acceptLevel));
 
   private final Admin admin;

@@ -35,7 +35,7 @@ final class ApiMetrics implements AutoCloseable {
 
   /// Records one request. Uncommon methods share the label `other`, so that an unauthenticated
   /// client can't create unlimited time series.
-  void answered(String method, int status, long sentBytes, long nanos) {
+  void recordResponse(String method, int status, long sentBytes, long nanos) {
     Tags tags =
         Tags.of(
             "method",
@@ -46,7 +46,7 @@ final class ApiMetrics implements AutoCloseable {
     registry.counter("millrace.http.sent.bytes").increment((double) sentBytes);
   }
 
-  void answeredS3(String operation, int status) {
+  void recordS3Response(String operation, int status) {
     registry
         .counter("millrace.s3.requests", "operation", operation, "status", Integer.toString(status))
         .increment();

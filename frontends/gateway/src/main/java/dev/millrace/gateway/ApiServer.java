@@ -24,11 +24,11 @@ public final class ApiServer implements AutoCloseable {
   private final HttpServer server;
   private final ApiMetrics metrics;
   private final List<ApiRoute> routes;
-  private final SiteGuard guard;
+  private final CsrfGuard guard;
   private final String bind;
 
   private ApiServer(
-      HttpServer server, ApiMetrics metrics, List<ApiRoute> routes, SiteGuard guard, String bind) {
+      HttpServer server, ApiMetrics metrics, List<ApiRoute> routes, CsrfGuard guard, String bind) {
     this.guard = guard;
     this.bind = bind;
     this.server = server;
@@ -46,8 +46,8 @@ public final class ApiServer implements AutoCloseable {
   public static ApiServer start(
       ApiConfig config, Access access, List<Route> pages, Supplier<Optional<String>> notReady) {
     ApiMetrics metrics = new ApiMetrics(access.as(Caller.HOME));
-    var callers = new Callers(config.token(), access);
-    var table = new RouteTable(callers, access);
+    var authenticator = new RequestAuthenticator(config.token(), access);
+    var table = new RouteTable(authenticator, access);
     var large = new LargeRequests();
     table.add(SIGNED_IN, BucketRoutes.ROUTES, it -> new BucketRoutes(it.files()));
     table.add(SIGNED_IN, ObjectRoutes.ROUTES, it -> new ObjectRoutes(it.files(), it::plans));
@@ -61,7 +61,7 @@ public final class ApiServer implements AutoCloseable {
                 it.jobs(),
                 json -> JobJson.request(json, it.files()),
                 large,
-                (exchange, key) -> access.idempotentJobs(callers.of(exchange), key)));
+                (exchange, key) -> access.idempotentJobs(authenticator.of(exchange), key)));
     table.add(SIGNED_IN, JobLogRoutes.ROUTES, it -> new JobLogRoutes(it.jobs(), it.files()));
     table.add(SIGNED_IN, SqlRoutes.ROUTES, it -> new SqlRoutes(it.jobs()));
     table.add(ADMINISTRATOR, AdminRoutes.ROUTES, it -> new AdminRoutes(it.admin()));
@@ -75,11 +75,11 @@ public final class ApiServer implements AutoCloseable {
     List<ApiRoute> routes = table.routes();
     List<Route> served =
         Stream.concat(routes.stream().map(ApiRoute::route), pages.stream()).toList();
-    Router router = new Router(served, callers::of, Json::error);
+    Router router = new Router(served, authenticator::of, Json::error);
     HttpConfig http = config.http();
-    var guard = new SiteGuard(config, router);
+    var guard = new CsrfGuard(config, router);
     try {
-      HttpServer server = HttpServer.start(http, guard, Json::error, metrics::answered);
+      HttpServer server = HttpServer.start(http, guard, Json::error, metrics::recordResponse);
       started.complete(server);
       return new ApiServer(server, metrics, routes, guard, config.bind());
     } catch (RuntimeException e) {
@@ -100,8 +100,8 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /// Records a response from the node's S3 endpoint in the metrics.
-  public void answeredS3(String operation, int status) {
-    metrics.answeredS3(operation, status);
+  public void recordS3Response(String operation, int status) {
+    metrics.recordS3Response(operation, status);
   }
 
   /// The routes of the API, without the pages.

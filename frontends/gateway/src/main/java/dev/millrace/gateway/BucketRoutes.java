@@ -20,14 +20,14 @@ final class BucketRoutes {
   static final List<CustomRoute<BucketRoutes>> ROUTES =
       List.of(
           RouteSchema.of("list-buckets", "GET /buckets", "Lists the buckets")
-              .answers(FileSchemas.Buckets.class)
+              .responds(FileSchemas.Buckets.class)
               .handledBy(BucketRoutes::buckets),
           RouteSchema.of("create-bucket", "PUT /buckets/{bucket}", "Creates a bucket")
               .query("policy", String.class, "replicated(n), erasure(k,m) or auto")
-              .answers(FileSchemas.Bucket.class)
+              .responds(FileSchemas.Bucket.class)
               .handledBy(BucketRoutes::create),
           RouteSchema.of("delete-bucket", "DELETE /buckets/{bucket}", "Removes an empty bucket")
-              .answersNothing()
+              .respondsNoContent()
               .handledBy(BucketRoutes::delete),
           RouteSchema.of("list-objects", "GET /list/{bucket}", "Lists one page of a bucket")
               .query("prefix", String.class, "Lists only keys with this prefix")
@@ -37,7 +37,7 @@ final class BucketRoutes {
               .query(
                   "afterVersion", String.class, "The value of next.version from the previous page")
               .query("limit", int.class, "From 1 to " + Limits.PAGE_ENTRIES)
-              .answers(FileSchemas.Listing.class)
+              .responds(FileSchemas.Listing.class)
               .handledBy(BucketRoutes::list));
 
   private final Files files;

@@ -9,8 +9,8 @@ import dev.millrace.client.api.ListJson;
 import dev.millrace.client.api.MonitorJson;
 import dev.millrace.client.api.WorkJson;
 import dev.millrace.client.operation.Operation;
-import dev.millrace.gateway.RouteSchema.Answer;
 import dev.millrace.gateway.RouteSchema.Body;
+import dev.millrace.gateway.RouteSchema.ResponseSchema;
 import dev.millrace.gateway.schema.ClusterSchemas;
 import dev.millrace.gateway.schema.FileSchemas;
 import dev.millrace.http.Exchange;
@@ -29,8 +29,8 @@ final class ClusterRoutes {
       List.of(
           RouteSchema.of(
                   "get-cluster", "GET /cluster", "Shows the nodes, the masters and the problems")
-              .answers(
-                  Answer.of(
+              .responds(
+                  ResponseSchema.of(
                       200,
                       "The cluster state, or {} on a standalone node",
                       Body.json(ClusterSchemas.Status.class),
@@ -39,53 +39,53 @@ final class ClusterRoutes {
           RouteSchema.of(
                   "set-policy", "PUT /cluster/policies/{bucket}", "Sets a bucket's storage policy")
               .takes(ClusterSchemas.NewPolicy.class)
-              .answers(FileSchemas.Bucket.class)
+              .responds(FileSchemas.Bucket.class)
               .handledBy(ClusterRoutes::setPolicy),
           RouteSchema.of("get-balancers", "GET /cluster/balancers", "Shows the balancers")
-              .answers(ClusterSchemas.Balancers.class)
+              .responds(ClusterSchemas.Balancers.class)
               .handledBy(ClusterRoutes::balancers),
           RouteSchema.of("list-monitors", "GET /cluster/monitors", "Lists the monitors")
-              .answers(ClusterSchemas.Monitors.class)
+              .responds(ClusterSchemas.Monitors.class)
               .handledBy(ClusterRoutes::monitors),
           RouteSchema.of(
                   "finish-upgrade",
                   "POST /cluster/upgrade",
                   "Finishes an upgrade by enabling the newest data format")
-              .answers(ClusterSchemas.Upgraded.class)
+              .responds(ClusterSchemas.Upgraded.class)
               .handledBy(ClusterRoutes::finishUpgrade),
           RouteSchema.of("list-join-tokens", "GET /cluster/tokens", "Lists join tokens")
-              .answers(ClusterSchemas.Tokens.class)
+              .responds(ClusterSchemas.Tokens.class)
               .handledBy(ClusterRoutes::tokens),
           RouteSchema.of("create-join-token", "POST /cluster/tokens", "Creates a join token")
               .takes(ClusterSchemas.NewToken.class)
-              .answers(ClusterSchemas.IssuedToken.class)
+              .responds(ClusterSchemas.IssuedToken.class)
               .handledBy(ClusterRoutes::createToken),
           RouteSchema.of("revoke-join-token", "DELETE /cluster/tokens", "Revokes a join token")
               .requiredQuery("id", "The id of the token")
-              .answersNothing()
+              .respondsNoContent()
               .handledBy(ClusterRoutes::revokeToken),
           RouteSchema.of("list-client-keys", "GET /cluster/clients", "Lists ZeroMQ client keys")
-              .answers(ClusterSchemas.ClientKeys.class)
+              .responds(ClusterSchemas.ClientKeys.class)
               .handledBy(ClusterRoutes::clientKeys),
           RouteSchema.of(
                   "create-client-key", "POST /cluster/clients", "Creates a ZeroMQ client key")
               .takes(ClusterSchemas.NewClientKey.class)
-              .answers(ClusterSchemas.KeyFile.class)
+              .responds(ClusterSchemas.KeyFile.class)
               .handledBy(ClusterRoutes::issueClientKey),
           RouteSchema.of(
                   "revoke-client-key", "DELETE /cluster/clients", "Revokes a ZeroMQ client key")
               .requiredQuery("id", "The id of the key")
-              .answersNothing()
+              .respondsNoContent()
               .handledBy(ClusterRoutes::revokeClientKey),
           RouteSchema.of("add-masters", "POST /cluster/masters", "Promotes nodes to masters")
               .takes(ClusterSchemas.NewMasters.class)
-              .answersNothing()
+              .respondsNoContent()
               .handledBy(ClusterRoutes::addMasters),
           RouteSchema.of("remove-master", "DELETE /cluster/masters/{node}", "Removes a master")
-              .answersNothing()
+              .respondsNoContent()
               .handledBy(ClusterRoutes::removeMaster),
           RouteSchema.of("drain-node", "POST /cluster/nodes/{node}/drain", "Starts draining a node")
-              .answersNothing()
+              .respondsNoContent()
               .handledBy(ClusterRoutes::drain),
           RouteSchema.of(
                   "remove-node", "DELETE /cluster/nodes/{node}", "Permanently removes a node")
@@ -94,7 +94,7 @@ final class ClusterRoutes {
                   "force",
                   boolean.class,
                   "Removes the node even if it is running or holds the only copy of a file")
-              .answersNothing()
+              .respondsNoContent()
               .handledBy(ClusterRoutes::remove));
 
   private final ClusterAdmin cluster;

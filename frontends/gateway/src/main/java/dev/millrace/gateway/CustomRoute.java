@@ -21,7 +21,7 @@ record CustomRoute<G>(RouteSchema schema, Handler<G> handler) {
   }
 
   CustomRoute {
-    Check.that(!schema.answers().isEmpty(), "route %s declares no answer", schema.name());
+    Check.that(!schema.responses().isEmpty(), "route %s declares no answer", schema.name());
   }
 
   /// Returns routes that use the same backend for every request, and check no permission.

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.client.api.JsonObject;
-import dev.millrace.gateway.RouteSchema.Answer;
 import dev.millrace.gateway.RouteSchema.Body;
+import dev.millrace.gateway.RouteSchema.ResponseSchema;
 import dev.millrace.gateway.schema.AdminSchemas;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
@@ -24,24 +24,25 @@ final class HealthRoutes {
   static final List<CustomRoute<HealthRoutes>> PROBES =
       List.of(
           RouteSchema.at("live", "GET", "/health/live", "Checks that the process is alive")
-              .answers(AdminSchemas.Probe.class)
+              .responds(AdminSchemas.Probe.class)
               .handledBy(HealthRoutes::live),
           RouteSchema.at(
                   "ready",
                   "GET",
                   "/health/ready",
                   "Checks whether the node is ready to serve requests")
-              .answers(AdminSchemas.Probe.class)
+              .responds(AdminSchemas.Probe.class)
               .handledBy(HealthRoutes::ready));
 
   static final List<CustomRoute<HealthRoutes>> ROUTES =
       List.of(
           RouteSchema.of("count-sessions", "GET /sessions", "Counts the other connections")
-              .answers(AdminSchemas.Sessions.class)
+              .responds(AdminSchemas.Sessions.class)
               .handledBy(HealthRoutes::sessions),
           RouteSchema.at("metrics", "GET", "/metrics", "Shows the metrics")
-              .answers(
-                  Answer.of(200, "Metrics in the Prometheus text format", Body.bytes("text/plain")))
+              .responds(
+                  ResponseSchema.of(
+                      200, "Metrics in the Prometheus text format", Body.bytes("text/plain")))
               .handledBy(HealthRoutes::metrics));
 
   private final Supplier<Optional<String>> notReady;

@@ -6,8 +6,8 @@ import dev.millrace.client.Jobs;
 import dev.millrace.client.LogLine;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.TaskJson;
-import dev.millrace.gateway.RouteSchema.Answer;
 import dev.millrace.gateway.RouteSchema.Body;
+import dev.millrace.gateway.RouteSchema.ResponseSchema;
 import dev.millrace.gateway.schema.JobSchemas;
 import dev.millrace.http.Exchange;
 import dev.millrace.model.JobId;
@@ -31,8 +31,8 @@ record JobLogRoutes(Jobs jobs, Files files) {
                   "Reads what a job's tasks write to standard error")
               .query("task", String.class, "Only this task")
               .query("follow", boolean.class, "Keeps streaming until the job has ended")
-              .answers(
-                  Answer.of(
+              .responds(
+                  ResponseSchema.of(
                       200,
                       "The log lines. Empty lines keep the connection alive",
                       Body.lines(JobSchemas.LogLine.class)))

@@ -13,8 +13,8 @@ import dev.millrace.client.api.JobJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.api.TaskJson;
 import dev.millrace.client.api.WorkJson;
-import dev.millrace.gateway.RouteSchema.Answer;
 import dev.millrace.gateway.RouteSchema.Body;
+import dev.millrace.gateway.RouteSchema.ResponseSchema;
 import dev.millrace.gateway.schema.JobSchemas;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Query;
@@ -51,7 +51,7 @@ final class JobRoutes {
                   String.class,
                   "A unique value that makes a retry return the same job")
               .takes(JobSchemas.NewJob.class)
-              .answers(JobSchemas.Progress.class)
+              .responds(JobSchemas.Progress.class)
               .handledBy(JobRoutes::submit),
           RouteSchema.of("list-jobs", "GET /jobs", "Lists the jobs, newest first")
               .query("owner", String.class, OWNER)
@@ -59,28 +59,28 @@ final class JobRoutes {
               .query("run", String.class, "Lists only the steps of this workflow run")
               .query("limit", int.class, "The maximum number of jobs per page")
               .query("before", String.class, "The last job on the previous page")
-              .answers(JobSchemas.JobList.class)
+              .responds(JobSchemas.JobList.class)
               .handledBy(JobRoutes::list),
           RouteSchema.of("count-jobs", "GET /jobs/counts", "Counts the jobs in each state")
               .query("owner", String.class, OWNER)
-              .answers(JobSchemas.JobCounts.class)
+              .responds(JobSchemas.JobCounts.class)
               .handledBy(JobRoutes::count),
           RouteSchema.of("get-job", "GET /jobs/{job}", "Shows the progress of a job")
               .query("revision", long.class, "The last revision that the caller has seen")
               .query("wait", long.class, "Milliseconds to wait for a newer revision")
-              .answers(JobSchemas.Progress.class)
+              .responds(JobSchemas.Progress.class)
               .handledBy(JobRoutes::progress),
           RouteSchema.of("get-job-output", "GET /jobs/{job}/output", "Reads the result of a job")
               .query("offset", long.class, "How many bytes to skip")
               .query("crc32c", long.class, "The checksum that the skipped bytes must have")
-              .answers(
-                  Answer.of(
+              .responds(
+                  ResponseSchema.of(
                       200,
                       "The bytes, streamed while the job produces them",
                       Body.bytes(RouteSchema.BYTES)))
               .handledBy(JobRoutes::output),
           RouteSchema.of("retry-job", "POST /jobs/{job}/retry", "Runs the failed tasks again")
-              .answers(JobSchemas.Progress.class)
+              .responds(JobSchemas.Progress.class)
               .handledBy(JobRoutes::retry),
           RouteSchema.of(
                   "get-job-provenance",
@@ -88,12 +88,12 @@ final class JobRoutes {
                   "Shows how a result was produced")
               .query("inputs", int.class, "The maximum number of inputs to list")
               .query("from", int.class, "How many inputs to skip")
-              .answers(JobSchemas.Origin.class)
+              .responds(JobSchemas.Origin.class)
               .handledBy(JobRoutes::explain),
           RouteSchema.of(
                   "list-job-attempts", "GET /jobs/{job}/pieces", "Lists one page of attempts")
               .query("from", int.class, "The value of next from the previous page")
-              .answers(JobSchemas.Attempts.class)
+              .responds(JobSchemas.Attempts.class)
               .handledBy(JobRoutes::pieces),
           RouteSchema.of(
                   "list-running-tasks",
@@ -105,20 +105,20 @@ final class JobRoutes {
                   String.class,
                   "Log bytes to leave out, as ID:OFFSET pairs separated by commas")
               .query("stdout", boolean.class, "Returns a step's standard output instead of its log")
-              .answers(JobSchemas.RunningTasks.class)
+              .responds(JobSchemas.RunningTasks.class)
               .handledBy(JobRoutes::running),
           RouteSchema.of("repeat-job", "POST /jobs/{job}/again", "Starts the same job again")
-              .answers(JobSchemas.Progress.class)
+              .responds(JobSchemas.Progress.class)
               .handledBy(JobRoutes::again),
           RouteSchema.of("cancel-job", "DELETE /jobs/{job}", "Cancels a job")
-              .answers(JobSchemas.Progress.class)
+              .responds(JobSchemas.Progress.class)
               .handledBy(JobRoutes::cancel),
           RouteSchema.of("get-capacity", "GET /capacity", "Lists the workers' cores and memory")
-              .answers(JobSchemas.Capacity.class)
+              .responds(JobSchemas.Capacity.class)
               .handledBy(JobRoutes::capacity),
           RouteSchema.of("list-instructions", "GET /instructions", "Lists the instructions")
               .query("name", String.class, "Only this instruction")
-              .answers(JobSchemas.Instructions.class)
+              .responds(JobSchemas.Instructions.class)
               .handledBy(JobRoutes::instructions));
 
   private final Jobs jobs;

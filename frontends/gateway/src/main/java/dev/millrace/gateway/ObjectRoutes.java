@@ -13,8 +13,8 @@ import dev.millrace.client.api.ObjectHeaders;
 import dev.millrace.client.api.PlanJson;
 import dev.millrace.client.api.VersionJson;
 import dev.millrace.client.serve.VersionResponse;
-import dev.millrace.gateway.RouteSchema.Answer;
 import dev.millrace.gateway.RouteSchema.Body;
+import dev.millrace.gateway.RouteSchema.ResponseSchema;
 import dev.millrace.gateway.schema.FileSchemas;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
@@ -61,8 +61,8 @@ final class ObjectRoutes {
           .header(
               ApiNames.SHARED_FILE, String.class, "Passes a local file by path (Unix socket only)")
           .takes(Body.bytes(RouteSchema.BYTES))
-          .answers(
-              Answer.of(
+          .responds(
+              ResponseSchema.of(
                   200,
                   "The version, a plan, or the progress of a named file",
                   Body.json(FileSchemas.Version.class),
@@ -87,20 +87,21 @@ final class ObjectRoutes {
           .header(
               ApiNames.PART, String.class, "Keeps the version available for the next range request")
           .header(ApiNames.SHARED_FILE, String.class, "Set to 'later' (Unix socket only)")
-          .answers(
-              Answer.of(
+          .responds(
+              ResponseSchema.of(
                       200,
                       "The bytes, a plan, or the progress of a named file",
                       Body.bytes(RouteSchema.BYTES),
                       Body.json(FileSchemas.ReadPlan.class),
                       Body.lines(FileSchemas.TransferLine.class))
                   .withHeaders(VERSION_HEADERS))
-          .answers(
-              Answer.of(206, "The bytes of the range", Body.bytes(RouteSchema.BYTES))
+          .responds(
+              ResponseSchema.of(206, "The bytes of the range", Body.bytes(RouteSchema.BYTES))
                   .withHeaders(VERSION_HEADERS)
                   .withHeaders(List.of("Content-Range")))
-          .answers(
-              Answer.of(304, "The caller already has this version").withHeaders(VERSION_HEADERS));
+          .responds(
+              ResponseSchema.of(304, "The caller already has this version")
+                  .withHeaders(VERSION_HEADERS));
 
   static final List<CustomRoute<ObjectRoutes>> ROUTES =
       List.of(
@@ -110,19 +111,19 @@ final class ObjectRoutes {
               .requiredQuery("key", KEY)
               .query("version", String.class, "Permanently deletes this version")
               .query("current", String.class, "Deletes only if this version is the current one")
-              .answers(FileSchemas.DeleteMarker.class)
-              .answers(Answer.of(204, "The version was permanently deleted"))
+              .responds(FileSchemas.DeleteMarker.class)
+              .responds(ResponseSchema.of(204, "The version was permanently deleted"))
               .handledBy(ObjectRoutes::delete),
           RouteSchema.of("stat-object", "GET /stat/{bucket}", "Shows a version")
               .requiredQuery("key", KEY)
               .query("version", String.class, VERSION)
-              .answers(FileSchemas.Version.class)
+              .responds(FileSchemas.Version.class)
               .handledBy(ObjectRoutes::stat),
           RouteSchema.of("list-versions", "GET /versions/{bucket}", "Lists the versions of a key")
               .requiredQuery("key", KEY)
               .query("limit", int.class, "The maximum number of versions per page")
               .query("after", String.class, "The last version on the previous page")
-              .answers(FileSchemas.Versions.class)
+              .responds(FileSchemas.Versions.class)
               .handledBy(ObjectRoutes::versions),
           RouteSchema.of("copy-object", "POST /copy", "Copies a version to a key")
               .query(
@@ -134,13 +135,13 @@ final class ObjectRoutes {
                   Boolean.class,
                   "Also deletes the source's key, if that is its newest version")
               .takes(FileSchemas.Copy.class)
-              .answers(FileSchemas.Version.class)
+              .responds(FileSchemas.Version.class)
               .handledBy(ObjectRoutes::copy),
           RouteSchema.of("restore-version", "POST /restore/{bucket}", "Restores an earlier version")
               .requiredQuery("key", KEY)
               .requiredQuery("version", "The version to restore")
               .requiredQuery("current", "The newest version or delete marker of the key")
-              .answers(FileSchemas.Version.class)
+              .responds(FileSchemas.Version.class)
               .handledBy(ObjectRoutes::restore));
 
   private final Files files;
@@ -178,7 +179,7 @@ final class ObjectRoutes {
       Json.respond(exchange, PlanJson.of(plans.get().write(request)));
       return;
     }
-    Optional<SharedTransfer> shared = SharedTransfer.ofUpload(exchange);
+    Optional<LocalFileTransfer> shared = LocalFileTransfer.ofUpload(exchange);
     if (shared.isPresent()) {
       shared.get().put(files, request);
       return;
@@ -196,7 +197,7 @@ final class ObjectRoutes {
         new VersionResponse(exchange)
             .withHeaders(ObjectHeaders::of)
             .via((object, headers) ->
-                SharedTransfer.ofDownload(exchange, headers)
+                LocalFileTransfer.ofDownload(exchange, headers)
                     .map(shared -> shared.get(object))
                     .orElse(false));
     if (exchange.header(ApiNames.PART).isPresent() && !response.conditional()) {

@@ -8,8 +8,8 @@ import dev.millrace.client.access.Permission;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.RecordJson;
-import dev.millrace.gateway.RouteSchema.Answer;
 import dev.millrace.gateway.RouteSchema.Body;
+import dev.millrace.gateway.RouteSchema.ResponseSchema;
 import dev.millrace.gateway.schema.AdminSchemas;
 import dev.millrace.gateway.schema.JsonSchemas;
 import dev.millrace.http.Route;
@@ -94,7 +94,8 @@ final class OpenApi {
         .forEach(name -> parameters.add(parameter(name, "path", true, string())));
     for (RouteSchema.Parameter it : route.parameters()) {
       parameters.add(
-          parameter(it.name(), lowerCase(it.place().name()), it.required(), ofCodecs.of(it.type()))
+          parameter(
+                  it.name(), lowerCase(it.location().name()), it.required(), ofCodecs.of(it.type()))
               .put("description", it.meaning()));
     }
     if (!route.requests().isEmpty()) {
@@ -102,15 +103,15 @@ final class OpenApi {
       addBodies(item.putObject("requestBody").put("required", required), route.requests());
     }
     ObjectNode responses = item.putObject("responses");
-    for (Answer answer : route.answers()) {
+    for (ResponseSchema responseSchema : route.responses()) {
       ObjectNode response =
           responses
-              .putObject(Integer.toString(answer.status()))
-              .put("description", answer.meaning());
-      for (String name : answer.headers()) {
+              .putObject(Integer.toString(responseSchema.status()))
+              .put("description", responseSchema.meaning());
+      for (String name : responseSchema.headers()) {
         response.withObjectProperty("headers").putObject(name).set("schema", string());
       }
-      addBodies(response, answer.bodies());
+      addBodies(response, responseSchema.bodies());
     }
     return item;
   }

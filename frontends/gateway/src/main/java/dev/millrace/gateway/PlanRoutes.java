@@ -17,22 +17,22 @@ final class PlanRoutes {
       List.of(
           RouteSchema.of("place-chunk", "POST /plans/{plan}/place", "Allocates storage for a chunk")
               .takes(FileSchemas.PlaceChunk.class)
-              .answers(FileSchemas.PlacedChunk.class)
+              .responds(FileSchemas.PlacedChunk.class)
               .handledBy(step(PlanRoutes::place)),
           RouteSchema.of("fail-chunk", "POST /plans/{plan}/failed", "Releases a chunk allocation")
               .takes(FileSchemas.FailedChunk.class)
-              .answers(Operation.None.class)
+              .responds(Operation.None.class)
               .handledBy(step(PlanRoutes::failed)),
           RouteSchema.of(
                   "commit-plan",
                   "POST /plans/{plan}/commit",
                   "Commits the uploaded chunks as a new version")
               .takes(FileSchemas.Commit.class)
-              .answers(FileSchemas.Version.class)
+              .responds(FileSchemas.Version.class)
               .handledBy(step(PlanRoutes::commit)),
           RouteSchema.of(
                   "abort-plan", "POST /plans/{plan}/abort", "Aborts a plan and frees its chunks")
-              .answers(Operation.None.class)
+              .responds(Operation.None.class)
               .handledBy(step((routes, plan, _) -> routes.abort(plan))));
 
   private interface Step {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// @param name the route's unique `operationId` in OpenAPI, in lowercase with hyphens
 /// @param parameters the query and header parameters. Path parameters come from the template
 /// @param requests the forms that the request body may have
-/// @param answers all responses except failures
+/// @param responses all responses except failures
 record RouteSchema(
     String name,
     String method,
@@ -21,15 +21,16 @@ record RouteSchema(
     String summary,
     List<Parameter> parameters,
     List<Body> requests,
-    List<Answer> answers) {
+    List<ResponseSchema> responses) {
   static final String BYTES = "application/octet-stream";
 
-  enum Place {
+  enum ParameterLocation {
     QUERY,
     HEADER
   }
 
-  record Parameter(Place place, String name, Class<?> type, boolean required, String meaning) {}
+  record Parameter(
+      ParameterLocation location, String name, Class<?> type, boolean required, String meaning) {}
 
   /// A body of one media type.
   ///
@@ -52,13 +53,13 @@ record RouteSchema(
   ///
   /// @param bodies the forms that the body may have, or empty if there is no body
   /// @param headers the names of the response headers that the caller may use
-  record Answer(int status, String meaning, List<Body> bodies, List<String> headers) {
-    static Answer of(int status, String meaning, Body... bodies) {
-      return new Answer(status, meaning, List.of(bodies), List.of());
+  record ResponseSchema(int status, String meaning, List<Body> bodies, List<String> headers) {
+    static ResponseSchema of(int status, String meaning, Body... bodies) {
+      return new ResponseSchema(status, meaning, List.of(bodies), List.of());
     }
 
-    Answer withHeaders(List<String> names) {
-      return new Answer(
+    ResponseSchema withHeaders(List<String> names) {
+      return new ResponseSchema(
           status, meaning, bodies, Stream.concat(headers.stream(), names.stream()).toList());
     }
   }
@@ -78,25 +79,25 @@ record RouteSchema(
 
   /// Adds a query parameter that may be left out.
   RouteSchema query(String parameter, Class<?> type, String meaning) {
-    return with(new Parameter(Place.QUERY, parameter, type, false, meaning));
+    return with(new Parameter(ParameterLocation.QUERY, parameter, type, false, meaning));
   }
 
   RouteSchema requiredQuery(String parameter, String meaning) {
-    return with(new Parameter(Place.QUERY, parameter, String.class, true, meaning));
+    return with(new Parameter(ParameterLocation.QUERY, parameter, String.class, true, meaning));
   }
 
   /// Adds a header field that may be left out.
   RouteSchema header(String field, Class<?> type, String meaning) {
-    return with(new Parameter(Place.HEADER, field, type, false, meaning));
+    return with(new Parameter(ParameterLocation.HEADER, field, type, false, meaning));
   }
 
   RouteSchema requiredHeader(String field, Class<?> type, String meaning) {
-    return with(new Parameter(Place.HEADER, field, type, true, meaning));
+    return with(new Parameter(ParameterLocation.HEADER, field, type, true, meaning));
   }
 
   private RouteSchema with(Parameter parameter) {
     return new RouteSchema(
-        name, method, template, summary, plus(parameters, parameter), requests, answers);
+        name, method, template, summary, plus(parameters, parameter), requests, responses);
   }
 
   RouteSchema takes(Class<? extends Record> json) {
@@ -105,22 +106,22 @@ record RouteSchema(
 
   RouteSchema takes(Body body) {
     return new RouteSchema(
-        name, method, template, summary, parameters, plus(requests, body), answers);
+        name, method, template, summary, parameters, plus(requests, body), responses);
   }
 
   /// Adds a 200 response with a JSON body.
-  RouteSchema answers(Class<? extends Record> json) {
-    return answers(Answer.of(200, "Done", Body.json(json)));
+  RouteSchema responds(Class<? extends Record> json) {
+    return responds(ResponseSchema.of(200, "Done", Body.json(json)));
   }
 
-  RouteSchema answers(Answer answer) {
+  RouteSchema responds(ResponseSchema response) {
     return new RouteSchema(
-        name, method, template, summary, parameters, requests, plus(answers, answer));
+        name, method, template, summary, parameters, requests, plus(responses, response));
   }
 
   /// Adds a 204 (No Content) response.
-  RouteSchema answersNothing() {
-    return answers(Answer.of(204, "Done"));
+  RouteSchema respondsNoContent() {
+    return responds(ResponseSchema.of(204, "Done"));
   }
 
   <G> CustomRoute<G> handledBy(CustomRoute.Handler<G> handler) {
@@ -129,7 +130,7 @@ record RouteSchema(
 
   Set<String> queryNames() {
     return parameters.stream()
-        .filter(parameter -> parameter.place() == Place.QUERY)
+        .filter(parameter -> parameter.location() == ParameterLocation.QUERY)
         .map(Parameter::name)
         .collect(Collectors.toSet());
   }

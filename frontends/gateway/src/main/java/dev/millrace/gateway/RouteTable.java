@@ -26,15 +26,15 @@ import org.jspecify.annotations.Nullable;
 /// Collects the API's routes. Each route authenticates its caller, checks the required permission,
 /// and then runs with that caller's permissions.
 final class RouteTable {
-  private final Callers callers;
+  private final RequestAuthenticator authenticator;
   private final Access access;
   private final List<ApiRoute> routes = new ArrayList<>();
 
   @GuardedBy("this")
   private byte @Nullable [] description;
 
-  RouteTable(Callers callers, Access access) {
-    this.callers = callers;
+  RouteTable(RequestAuthenticator authenticator, Access access) {
+    this.authenticator = authenticator;
     this.access = access;
   }
 
@@ -76,13 +76,13 @@ final class RouteTable {
           parameters.forEach(
               name -> exchange.query().optional(name).ifPresent(it -> values.put(name, it)));
           byte[] body = operation.hasBody() ? exchange.body(Json.REQUEST_BYTES) : new byte[0];
-          A answer =
+          A response =
               millrace.call(operation, RecordJson.request(body, values, operation.request()));
           exchange.respond(
               new Response(
                   200,
                   Map.of("Content-Type", ApiNames.JSON, "Cache-Control", "no-store"),
-                  RecordJson.bytes(answer)));
+                  RecordJson.bytes(response)));
         };
     boolean open = operation.permission() == Permission.ANYONE;
     routes.add(
@@ -94,7 +94,7 @@ final class RouteTable {
   void addDescription() {
     CustomRoute<RouteTable> route =
         RouteSchema.of("describe-api", "GET /openapi.json", "Describes the API in OpenAPI 3.1")
-            .answers(AdminSchemas.Description.class)
+            .responds(AdminSchemas.Description.class)
             .handledBy((table, exchange, _) ->
                 exchange.respond(Response.of(200, ApiNames.JSON, table.description())));
     add(Permission.ANYONE, List.of(route), _ -> this);
@@ -111,7 +111,7 @@ final class RouteTable {
     Caller caller =
         permission == Permission.ANYONE
             ? Caller.anonymous(exchange.clientAddress())
-            : callers.of(exchange);
+            : authenticator.of(exchange);
     permission.check(caller, what);
     return access.as(caller);
   }

@@ -1,7 +1,7 @@
 package dev.millrace.gateway;
 
 import dev.millrace.http.Hosts;
-import dev.millrace.http.Proxies;
+import dev.millrace.http.TrustedProxies;
 import dev.millrace.model.Endpoint;
 import java.net.InetAddress;
 import java.net.URI;
@@ -13,9 +13,11 @@ import java.util.Optional;
 /// @param names additional host names that clients may use
 /// @param url the public URL, including any path prefix of a proxy, or empty to derive it
 /// @param plainHttp whether the port also accepts plain HTTP
-public record Site(List<String> names, Optional<URI> url, Proxies proxies, boolean plainHttp) {
+public record Site(
+    List<String> names, Optional<URI> url, TrustedProxies proxies, boolean plainHttp) {
   /// The site of a node that has none of these settings.
-  public static final Site STANDARD = new Site(List.of(), Optional.empty(), Proxies.NONE, true);
+  public static final Site STANDARD =
+      new Site(List.of(), Optional.empty(), TrustedProxies.NONE, true);
 
   public Site {
     names = List.copyOf(names);

@@ -9,8 +9,8 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.JobJson;
-import dev.millrace.gateway.RouteSchema.Answer;
 import dev.millrace.gateway.RouteSchema.Body;
+import dev.millrace.gateway.RouteSchema.ResponseSchema;
 import dev.millrace.gateway.schema.JobSchemas;
 import dev.millrace.gateway.schema.SqlRequest;
 import dev.millrace.http.Exchange;
@@ -77,16 +77,17 @@ final class SqlRoutes {
             "wait",
             long.class,
             "Milliseconds to wait before responding with 202 (default: no limit)")
-        .answers(
-            Answer.of(
+        .responds(
+            ResponseSchema.of(
                     200,
                     "The rows",
                     Body.bytes(CSV),
                     Body.bytes(ApiNames.LINES),
                     Body.bytes(PARQUET))
                 .withHeaders(List.of(JOB, NOTES, NOTES_LEFT_OUT)))
-        .answers(
-            Answer.of(202, "The query is still running", Body.json(JobSchemas.Progress.class)));
+        .responds(
+            ResponseSchema.of(
+                202, "The query is still running", Body.json(JobSchemas.Progress.class)));
   }
 
   private void run(Exchange exchange, Map<String, String> path) {
@@ -186,7 +187,8 @@ final class SqlRoutes {
         switch (job.failures().getLast().kind()) {
           case LIMIT -> ErrorCode.LIMIT_HIT;
           case LOST -> ErrorCode.UNAVAILABLE;
-          case PROGRAM, FINAL -> asks(job) ? ErrorCode.ANSWER_NEEDED : ErrorCode.JOB_FAILED;
+          case PROGRAM, FINAL ->
+              stoppedWithQuestion(job) ? ErrorCode.ANSWER_NEEDED : ErrorCode.JOB_FAILED;
         };
     return new MillraceException(code, message)
         .withDetails(job.errorInfo().map(ErrorInfo::details).orElse(Map.of()));
@@ -195,7 +197,7 @@ final class SqlRoutes {
   /// Returns whether a query stopped to ask how to read a file. Failures from earlier releases, or
   /// from reading a file's header, have no reason code, so they are recognized by the advice in
   /// their message.
-  private static boolean asks(JobInfo job) {
+  private static boolean stoppedWithQuestion(JobInfo job) {
     String reason = job.errorInfo().map(ErrorInfo::reason).orElse("");
     return reason.isEmpty()
         ? job.failure().orElse("").contains("--answer ")

@@ -8,8 +8,8 @@ import dev.millrace.client.Uploads.NewUpload;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.operation.UploadOperations.Upload;
 import dev.millrace.client.serve.HttpDate;
-import dev.millrace.gateway.RouteSchema.Answer;
 import dev.millrace.gateway.RouteSchema.Body;
+import dev.millrace.gateway.RouteSchema.ResponseSchema;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
 import java.util.HashMap;
@@ -42,16 +42,16 @@ final class UploadRoutes {
   private static final String CUTOFF = "Millrace-Cutoff";
   private static final String OFFSET = "The position of the first byte of the body";
 
-  private static final Answer STATE =
-      Answer.of(200, "The headers describe the upload's state")
+  private static final ResponseSchema STATE =
+      ResponseSchema.of(200, "The headers describe the upload's state")
           .withHeaders(PROGRESS_HEADERS)
           .withHeaders(List.of("Upload-Length", "Upload-Metadata"));
 
   static final List<CustomRoute<UploadRoutes>> ROUTES =
       List.of(
           RouteSchema.of("upload-options", "OPTIONS /uploads", "Lists the supported tus features")
-              .answers(
-                  Answer.of(NO_CONTENT, "Done")
+              .responds(
+                  ResponseSchema.of(NO_CONTENT, "Done")
                       .withHeaders(OFFER.keySet().stream().sorted().toList()))
               .handledBy((_, exchange, _) -> respond(exchange, empty(NO_CONTENT, OFFER))),
           tus("create-upload", "POST /uploads", "Starts a resumable upload")
@@ -63,21 +63,21 @@ final class UploadRoutes {
                   long.class,
                   "Don't replace a file that was stored after this preview cutoff")
               .takes(Body.bytes(BYTES_TYPE))
-              .answers(
-                  Answer.of(CREATED, "Done")
+              .responds(
+                  ResponseSchema.of(CREATED, "Done")
                       .withHeaders(PROGRESS_HEADERS)
                       .withHeaders(List.of("Location")))
               .handledBy(checked((routes, exchange, _) -> routes.create(exchange))),
           tus("get-upload", "GET /uploads/{id}", "Returns the offset at which to resume an upload")
-              .answers(STATE)
+              .responds(STATE)
               .handledBy(checked((routes, _, id) -> routes.status(id))),
           tus("append-upload", "PATCH /uploads/{id}", "Appends data to an upload")
               .requiredHeader("Upload-Offset", long.class, OFFSET)
               .takes(Body.bytes(BYTES_TYPE))
-              .answers(Answer.of(NO_CONTENT, "Done").withHeaders(PROGRESS_HEADERS))
+              .responds(ResponseSchema.of(NO_CONTENT, "Done").withHeaders(PROGRESS_HEADERS))
               .handledBy(checked(UploadRoutes::append)),
           tus("cancel-upload", "DELETE /uploads/{id}", "Aborts an upload and frees its data")
-              .answersNothing()
+              .respondsNoContent()
               .handledBy(checked((routes, _, id) -> routes.cancel(id))),
           tus(
                   "override-upload-method",
@@ -86,8 +86,8 @@ final class UploadRoutes {
               .requiredHeader("X-HTTP-Method-Override", String.class, "PATCH, DELETE or HEAD")
               .header("Upload-Offset", long.class, OFFSET)
               .takes(Body.bytes(BYTES_TYPE))
-              .answers(STATE)
-              .answers(Answer.of(NO_CONTENT, "Done").withHeaders(PROGRESS_HEADERS))
+              .responds(STATE)
+              .responds(ResponseSchema.of(NO_CONTENT, "Done").withHeaders(PROGRESS_HEADERS))
               .handledBy(checked(UploadRoutes::overridden)));
 
   private interface Action {

@@ -101,13 +101,17 @@ class AnswersTest {
   @Tag("slow")
   void aDownloadAsksTheCatalogOnce() throws IOException {
     Path target = Files.createFile(temp.resolve("target"));
-    for (Map.Entry<String, Millrace> door :
+    for (Map.Entry<String, Millrace> frontend :
         Map.of("in process", fake, "over TCP", remote, "over the socket", beside).entrySet()) {
       for (String key : List.of("small", "large")) {
         for (ByteRange range : List.of(ByteRange.whole(), new ByteRange.Between(2, 5))) {
           asksOnce(
-              key + " " + range + " " + door.getKey(),
-              () -> door.getValue().files().get(ref(key), range, OutputStream.nullOutputStream()));
+              key + " " + range + " " + frontend.getKey(),
+              () ->
+                  frontend
+                      .getValue()
+                      .files()
+                      .get(ref(key), range, OutputStream.nullOutputStream()));
         }
       }
     }

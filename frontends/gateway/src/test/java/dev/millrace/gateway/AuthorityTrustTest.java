@@ -11,7 +11,7 @@ import dev.millrace.client.remote.RemoteMillrace;
 import dev.millrace.http.HttpLimits;
 import dev.millrace.http.HttpServer;
 import dev.millrace.http.Response;
-import dev.millrace.http.tls.OwnCertificate;
+import dev.millrace.http.tls.SelfSignedCertificateStore;
 import dev.millrace.http.tls.ServerCertificates;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +35,9 @@ class AuthorityTrustTest {
   private HttpServer gateway(Optional<String> authority, BearerToken its) {
     var https =
         authority
-            .map(name -> new OwnCertificate(temp.resolve(name), () -> List.of("x"), Clock.system()))
+            .map(name ->
+                new SelfSignedCertificateStore(
+                    temp.resolve(name), () -> List.of("x"), Clock.system()))
             .map(own -> new ServerCertificates(Optional.empty(), own, own::key));
     var config =
         new ApiConfig(
@@ -49,7 +51,7 @@ class AuthorityTrustTest {
             https);
     byte[] answer = "{\"sessions\":0}".getBytes(StandardCharsets.UTF_8);
     var guard =
-        new SiteGuard(
+        new CsrfGuard(
             config,
             exchange -> {
               received.add(exchange.secure() ? "https" : "http");

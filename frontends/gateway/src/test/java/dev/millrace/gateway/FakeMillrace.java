@@ -11,8 +11,8 @@ import dev.millrace.client.Millrace;
 import dev.millrace.client.Plans;
 import dev.millrace.client.Uploads;
 import dev.millrace.cluster.OpenVolumes;
+import dev.millrace.content.EncryptedContentStore;
 import dev.millrace.content.LocalFiles;
-import dev.millrace.content.SealedContentStore;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.LostChunks;
@@ -20,7 +20,7 @@ import dev.millrace.net.VolumeLeases;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.MemoryNodes;
 import dev.millrace.testkit.TestKeys;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.security.SecureRandom;
 import java.util.Optional;
 
@@ -44,7 +44,7 @@ final class FakeMillrace implements Millrace {
     files =
         new LocalFiles(
             catalog,
-            new SealedContentStore(
+            new EncryptedContentStore(
                 catalog,
                 nodes,
                 leases,
@@ -69,8 +69,8 @@ final class FakeMillrace implements Millrace {
   /// Damages the byte at this position of the only chunk that is stored.
   void damage(long position) {
     long frame = position / Limits.FRAME_BYTES;
-    long sealedAt = frame * SealedChunk.SEALED_FRAME_BYTES + position % Limits.FRAME_BYTES;
-    nodes.node(1).forge(nodes.node(1).all().iterator().next(), (int) sealedAt);
+    long encryptedAt = frame * EncryptedChunk.ENCRYPTED_FRAME_BYTES + position % Limits.FRAME_BYTES;
+    nodes.node(1).forge(nodes.node(1).all().iterator().next(), (int) encryptedAt);
   }
 
   @Override

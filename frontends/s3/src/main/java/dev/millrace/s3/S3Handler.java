@@ -70,7 +70,7 @@ final class S3Handler implements HttpHandler {
   }
 
   @Override
-  public boolean lingers() {
+  public boolean drainsRequestBody() {
     return true;
   }
 
@@ -99,7 +99,7 @@ final class S3Handler implements HttpHandler {
     } finally {
       if (exchange.committed()) {
         monitoring
-            .answered()
+            .onResponse()
             .accept(request.map(this::operationName).orElse(UNKNOWN_OPERATION), exchange.status());
       }
     }
@@ -141,35 +141,35 @@ final class S3Handler implements HttpHandler {
     return router.find(request).map(S3Operation::name).orElse(UNKNOWN_OPERATION);
   }
 
-  private void serve(Exchange exchange, S3Request sent, Map<String, String> answerHeaders) {
+  private void serve(Exchange exchange, S3Request sent, Map<String, String> responseHeaders) {
     if (!config.plainHttp() && !exchange.secure()) {
       throw S3Error.ACCESS_DENIED.exception("This endpoint only accepts HTTPS");
     }
     Optional<HealthProbe> probe = HealthProbe.of(sent);
     if (probe.isPresent()) {
       int status = probe.get().status(monitoring.health().test(probe.get()));
-      exchange.respond(new Response(status, answerHeaders, new byte[0]));
+      exchange.respond(new Response(status, responseHeaders, new byte[0]));
       return;
     }
     if (Sts.isFor(sent)) {
-      sts.answer(exchange, sent, answerHeaders.getOrDefault(REQUEST_ID, ""));
+      sts.respond(exchange, sent, responseHeaders.getOrDefault(REQUEST_ID, ""));
       return;
     }
     if (AdminApi.isFor(sent)) {
-      admin.answer(exchange, sent);
+      admin.handle(exchange, sent);
       return;
     }
-    Cors.addHeaders(sent, access, config.corsOrigins(), answerHeaders);
+    Cors.addHeaders(sent, access, config.corsOrigins(), responseHeaders);
     if (sent.method().equals("OPTIONS")) {
-      exchange.respond(new Response(200, answerHeaders, new byte[0]));
+      exchange.respond(new Response(200, responseHeaders, new byte[0]));
     } else if (FormUpload.isForm(sent)) {
       var form = FormUpload.read(exchange, sent, signatures, clock);
       form.signer().requireSessionToken(form.request().header(Signatures.SESSION_TOKEN));
       S3Operation operation = router.require(form.request());
       S3Request request = RequestFilter.apply(form.request(), operation);
       var file = new Payload(request, form.signer(), form::file, OptionalLong.empty(), true);
-      var call = new S3Call(exchange, request, form.signer(), file, access, answerHeaders, clock);
-      call.answerWith(headers -> form.answer(sent.url(exchange), headers));
+      var call = new S3Call(exchange, request, form.signer(), file, access, responseHeaders, clock);
+      call.replaceResponse(headers -> form.response(sent.url(exchange), headers));
       FeedOrigin.NONE.as(FeedEntry.Type.POSTED).run(() -> run(operation, call));
     } else {
       Signer signer = signatures.verify(sent, exchange.clientAddress());
@@ -185,7 +185,7 @@ final class S3Handler implements HttpHandler {
                       && access.ignoresAcls(signer.caller(), new BucketName(whole.bucket())));
       OptionalLong length = exchange.announcesBody() ? exchange.bodyBytes() : OptionalLong.of(0);
       var body = new Payload(request, signer, exchange::body, length, operation.checksumIsOfBody());
-      run(operation, new S3Call(exchange, request, signer, body, access, answerHeaders, clock));
+      run(operation, new S3Call(exchange, request, signer, body, access, responseHeaders, clock));
     }
   }
 
@@ -206,7 +206,7 @@ final class S3Handler implements HttpHandler {
 
   /// Builds the response to a request that the HTTP server itself rejects.
   Response refusal(int status, ErrorCode code, String message) {
-    monitoring.answered().accept(UNKNOWN_OPERATION, status);
+    monitoring.onResponse().accept(UNKNOWN_OPERATION, status);
     S3Error error =
         code == ErrorCode.TOO_LARGE ? S3Error.REQUEST_HEADER_SECTION_TOO_LARGE : S3Error.of(code);
     return Response.of(status, XmlWriter.MEDIA_TYPE, error.exception(message).document().bytes());

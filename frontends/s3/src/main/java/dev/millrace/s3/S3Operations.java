@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /// The table of all S3 operations. Anything not listed here gets `NotImplemented`.
 final class S3Operations {
   static final List<S3Operation> ALL =
-      Stream.of(StorageOperations.all(), access(), events(), AbsentFeatures.all())
+      Stream.of(StorageOperations.all(), access(), events(), UnsupportedBucketFeatures.all())
           .flatMap(List::stream)
           .toList();
 

@@ -5,7 +5,7 @@ import dev.millrace.client.s3.S3Access;
 import dev.millrace.http.HttpConfig;
 import dev.millrace.http.HttpLimits;
 import dev.millrace.http.HttpServer;
-import dev.millrace.http.Proxies;
+import dev.millrace.http.TrustedProxies;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +33,7 @@ public final class S3Server implements AutoCloseable {
       int port,
       List<String> domains,
       Optional<Supplier<SSLContext>> https,
-      Proxies proxies,
+      TrustedProxies proxies,
       boolean plainHttp,
       List<String> corsOrigins) {
     public Config {
@@ -45,9 +45,9 @@ public final class S3Server implements AutoCloseable {
   /// The hooks that connect the endpoint to its node's monitoring.
   ///
   /// @param health tests whether a probe passes
-  /// @param answered receives the operation name and the status of each response. Callers can't
+  /// @param onResponse receives the operation name and the status of each response. Callers can't
   ///   choose the names
-  public record Monitoring(Predicate<HealthProbe> health, ObjIntConsumer<String> answered) {}
+  public record Monitoring(Predicate<HealthProbe> health, ObjIntConsumer<String> onResponse) {}
 
   private final HttpServer server;
 

@@ -9,7 +9,7 @@ import dev.millrace.http.Exchange;
 import dev.millrace.http.Route;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.VolunteerId;
-import dev.millrace.model.task.Reputation;
+import dev.millrace.model.task.VolunteerReputation;
 import dev.millrace.net.Registration;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
@@ -167,7 +167,7 @@ public final class VolunteerEndpoint implements Registration {
     if (arrived.isEmpty()) {
       return;
     }
-    Map<VolunteerId, Reputation> reputations = admin.records().reputations();
+    Map<VolunteerId, VolunteerReputation> reputations = admin.records().reputations();
     Map<VolunteerId, Row<Presence>> presences = admin.records().presences();
     for (VolunteerSession session : arrived) {
       if (session.admit(Optional.ofNullable(reputations.get(session.volunteer())))) {

@@ -9,7 +9,7 @@ import dev.millrace.client.operation.VolunteerOperations.Connection;
 import dev.millrace.client.operation.VolunteerOperations.State;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.VolunteerId;
-import dev.millrace.model.task.Reputation;
+import dev.millrace.model.task.VolunteerReputation;
 import dev.millrace.net.Registration;
 import dev.millrace.program.Instruction;
 import dev.millrace.program.Instructions;
@@ -157,7 +157,7 @@ final class VolunteerSession {
 
   /// Ends the session if the volunteer is revoked or suspended. Returns whether the session
   /// continues.
-  boolean admit(Optional<Reputation> reputation) {
+  boolean admit(Optional<VolunteerReputation> reputation) {
     if (reputation.isEmpty()) {
       end("its token was revoked: ask an administrator for a new one", false);
     } else if (reputation.get().suspended()) {

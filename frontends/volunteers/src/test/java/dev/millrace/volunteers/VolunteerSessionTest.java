@@ -12,8 +12,8 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VolunteerId;
 import dev.millrace.model.VolunteerLimits;
-import dev.millrace.model.task.Reputation;
 import dev.millrace.model.task.TaskOrder;
+import dev.millrace.model.task.VolunteerReputation;
 import dev.millrace.program.Instructions;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
@@ -55,8 +55,8 @@ final class VolunteerSessionTest {
   void aFailedOfferReleasesItsPlaces() {
     new Records(catalog)
         .change(
-            new Kind<>("job-volunteer", Reputation.class, Kind.Access.GRANTS)
-                .put(ID.toString(), Reputation.NEW));
+            new Kind<>("job-volunteer", VolunteerReputation.class, Kind.Access.GRANTS)
+                .put(ID.toString(), VolunteerReputation.NEW));
     var places = new Semaphore(10);
     try (var sandbox = new BubblewrapSandbox(temp, clock, SharedFolders.NONE, DiskScratch.NONE)) {
       var session =

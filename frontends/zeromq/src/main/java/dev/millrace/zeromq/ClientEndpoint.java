@@ -10,7 +10,7 @@ import dev.millrace.model.cluster.ClientUsage;
 import dev.millrace.net.Registration;
 import dev.millrace.net.duty.DutyRun;
 import dev.millrace.net.duty.Wakeup;
-import dev.millrace.net.messenger.Clients;
+import dev.millrace.net.messenger.ClientService;
 import dev.millrace.program.Instruction;
 import dev.millrace.rights.guard.ClientFiles;
 import java.util.Comparator;
@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /// Serves all ZeroMQ clients on a gateway's control port. Thread-safe. See decision 38.
-public final class ClientEndpoint implements Clients, Registration {
+public final class ClientEndpoint implements ClientService, Registration {
 
   /// Registers a foreign worker, which is an external program that runs tasks, with the balancer.
   public interface Host {
@@ -63,7 +63,7 @@ public final class ClientEndpoint implements Clients, Registration {
   }
 
   @Override
-  public Clients.Handler begin(ClientKey key, Clients.Client client) {
+  public ClientService.Handler begin(ClientKey key, ClientService.Client client) {
     ClientHandler handler = new ClientHandler(key, client, parts);
     visits.add(handler);
     connected.signal();

@@ -14,7 +14,7 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.cluster.ClientKey;
 import dev.millrace.model.cluster.ClientRight;
 import dev.millrace.net.Registration;
-import dev.millrace.net.messenger.Clients;
+import dev.millrace.net.messenger.ClientService;
 import dev.millrace.net.messenger.DropReason;
 import dev.millrace.rights.guard.ClientFiles;
 import dev.millrace.wire.message.Header;
@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Handles the requests of one connection, within the permissions of its client key. Thread-safe.
-final class ClientHandler implements Clients.Handler {
+final class ClientHandler implements ClientService.Handler {
   private static final Logger LOG = LoggerFactory.getLogger(ClientHandler.class);
 
   /// The dependencies that all handlers of a gateway share.
@@ -51,18 +51,18 @@ final class ClientHandler implements Clients.Handler {
   @GuardedBy("this")
   private Registration hosted = () -> {};
 
-  ClientHandler(ClientKey key, Clients.Client client, Parts parts) {
+  ClientHandler(ClientKey key, ClientService.Client client, Parts parts) {
     this.key = key;
     this.connection = new Connection(client, parts.clock());
     this.parts = parts;
   }
 
   @Override
-  public Message answer(Message request) {
+  public Message handle(Message request) {
     try {
       connection.beginRequest();
       try {
-        return answer(ClientCodec.read(request), Encoding.of(request.body()));
+        return handle(ClientCodec.read(request), Encoding.of(request.body()));
       } finally {
         connection.endRequest();
       }
@@ -72,7 +72,7 @@ final class ClientHandler implements Clients.Handler {
     }
   }
 
-  private Message answer(ClientRequest request, Encoding encoding) {
+  private Message handle(ClientRequest request, Encoding encoding) {
     return switch (request) {
       case ClientRequest.Fetch fetch -> receipt(fetch(fetch), encoding);
       case ClientRequest.Store store -> receipt(store(store), encoding);
@@ -80,7 +80,7 @@ final class ClientHandler implements Clients.Handler {
       case ClientRequest.OfAttempt news ->
           worker()
               .orElseThrow(() -> ForeignTask.notInFlight(news.attempt()))
-              .answer(news, encoding);
+              .handle(news, encoding);
     };
   }
 
@@ -117,8 +117,8 @@ final class ClientHandler implements Clients.Handler {
                 window(store.credit()), new Header.FileResponse(version, store.lengthBytes())));
   }
 
-  private Window window(int credit) {
-    return new Window(connection, credit, () -> {});
+  private FlowControlWindow window(int credit) {
+    return new FlowControlWindow(connection, credit, () -> {});
   }
 
   private synchronized ForeignWorker register(ClientRequest.Idle offer) {

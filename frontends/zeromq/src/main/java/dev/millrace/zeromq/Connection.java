@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.net.messenger.Clients;
+import dev.millrace.net.messenger.ClientService;
 import dev.millrace.wire.message.Message;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -20,13 +20,13 @@ final class Connection {
   /// The longest wait for the response to a piece, and for a worker's next request.
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  private record Asked(CompletableFuture<Message> answer, long sentNanos) {}
+  private record PendingRequest(CompletableFuture<Message> response, long sentNanos) {}
 
-  private final Clients.Client client;
+  private final ClientService.Client client;
   private final Clock clock;
 
   @GuardedBy("this")
-  private final Deque<Asked> unanswered = new ArrayDeque<>();
+  private final Deque<PendingRequest> pending = new ArrayDeque<>();
 
   @GuardedBy("this")
   private boolean inRequest;
@@ -36,7 +36,7 @@ final class Connection {
 
   private volatile @Nullable MillraceException end;
 
-  Connection(Clients.Client client, Clock clock) {
+  Connection(ClientService.Client client, Clock clock) {
     this.client = client;
     this.clock = clock;
   }
@@ -67,17 +67,17 @@ final class Connection {
 
   /// Sends a request to the client. If no response arrives, the future fails at the latest when the
   /// connection is ended.
-  CompletableFuture<Message> ask(Message request) {
+  CompletableFuture<Message> sendRequest(Message request) {
     // Don't hold the lock here: this may wait for the messenger's thread, which calls end().
-    var asked =
-        new Asked(
-            hasEnded() ? new CompletableFuture<>() : client.ask(request, TIMEOUT),
+    var pendingRequest =
+        new PendingRequest(
+            hasEnded() ? new CompletableFuture<>() : client.sendRequest(request, TIMEOUT),
             clock.nanoTime());
     synchronized (this) {
-      unanswered.add(asked);
+      pending.add(pendingRequest);
       settle();
     }
-    return asked.answer();
+    return pendingRequest.response();
   }
 
   /// Returns whether the client has kept the gateway waiting for too long.
@@ -85,7 +85,7 @@ final class Connection {
   /// @param owesRequests whether the client must also keep sending requests, as a worker must
   synchronized boolean isSilent(boolean owesRequests) {
     long limitNanos = clock.nanoTime() - TIMEOUT.toNanos();
-    return oldest().filter(asked -> asked.sentNanos() - limitNanos < 0).isPresent()
+    return oldest().filter(pending -> pending.sentNanos() - limitNanos < 0).isPresent()
         || (owesRequests && !inRequest && lastRequestNanos - limitNanos < 0);
   }
 
@@ -106,17 +106,17 @@ final class Connection {
   }
 
   @GuardedBy("this")
-  private Optional<Asked> oldest() {
+  private Optional<PendingRequest> oldest() {
     settle();
-    return Optional.ofNullable(unanswered.peek());
+    return Optional.ofNullable(pending.peek());
   }
 
   @GuardedBy("this")
   private void settle() {
     MillraceException reason = end;
     if (reason != null) {
-      unanswered.forEach(asked -> asked.answer().completeExceptionally(reason));
+      pending.forEach(pendingRequest -> pendingRequest.response().completeExceptionally(reason));
     }
-    unanswered.removeIf(asked -> asked.answer().isDone());
+    pending.removeIf(pendingRequest -> pendingRequest.response().isDone());
   }
 }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// output, so the threads that receive the worker's requests pass them to [#serve]. Thread-safe.
 final class ForeignTask {
   private record Request(
-      ClientRequest.OfAttempt what, Encoding encoding, CompletableFuture<Message> answer) {}
+      ClientRequest.OfAttempt what, Encoding encoding, CompletableFuture<Message> response) {}
 
   private final ClientRequest.Attempt attempt;
   private final String program;
@@ -83,14 +83,14 @@ final class ForeignTask {
   ///
   /// @throws MillraceException `CANCELLED` if the request is for another attempt, or if this
   ///   attempt has ended or ends with this request; `INVALID_RANGE` for an unknown input
-  Message answer(ClientRequest.OfAttempt what, Encoding encoding) {
+  Message handle(ClientRequest.OfAttempt what, Encoding encoding) {
     Request next = new Request(what, encoding, new CompletableFuture<>());
     post(next);
     try {
-      return next.answer().join();
+      return next.response().join();
     } catch (CompletionException e) {
       throw new MillraceException(
-          ErrorCode.CANCELLED, String.valueOf(next.answer().exceptionNow().getMessage()), e);
+          ErrorCode.CANCELLED, String.valueOf(next.response().exceptionNow().getMessage()), e);
     }
   }
 
@@ -111,7 +111,7 @@ final class ForeignTask {
   synchronized void end() {
     ended = true;
     if (request != null) {
-      request.answer().completeExceptionally(notInFlight(attempt));
+      request.response().completeExceptionally(notInFlight(attempt));
     }
     notifyAll();
   }
@@ -134,9 +134,9 @@ final class ForeignTask {
         continue;
       }
       try {
-        next.answer().complete(execute(next));
+        next.response().complete(execute(next));
       } catch (MillraceException e) {
-        next.answer().completeExceptionally(e);
+        next.response().completeExceptionally(e);
         throw e;
       }
       if (next.what() instanceof ClientRequest.Finished) {
@@ -152,7 +152,8 @@ final class ForeignTask {
   /// Waits a moment for the worker's next request, and returns null when none has come.
   private synchronized @Nullable Request awaitRequest() {
     if (!ended && waiting() == null) {
-      Waits.uninterrupted(() -> TimeUnit.MILLISECONDS.timedWait(this, Window.CHECK_MILLIS));
+      Waits.uninterrupted(
+          () -> TimeUnit.MILLISECONDS.timedWait(this, FlowControlWindow.CHECK_MILLIS));
     }
     if (ended) {
       throw brokenOff("it asked for another task", null);
@@ -162,7 +163,7 @@ final class ForeignTask {
 
   @GuardedBy("this")
   private @Nullable Request waiting() {
-    return request == null || request.answer().isDone() ? null : request;
+    return request == null || request.response().isDone() ? null : request;
   }
 
   private Message execute(Request next) {
@@ -201,8 +202,8 @@ final class ForeignTask {
     return ClientCodec.partReceipt(encoding, "", 0, outputBytes);
   }
 
-  private Window window(int credit) {
-    return new Window(connection, credit, context::check);
+  private FlowControlWindow window(int credit) {
+    return new FlowControlWindow(connection, credit, context::check);
   }
 
   private Header.FileResponse header(long lengthBytes) {

@@ -76,12 +76,12 @@ final class ForeignWorker implements Instruction {
     return task == null ? Message.DONE : task.order(encoding);
   }
 
-  Message answer(ClientRequest.OfAttempt request, Encoding encoding) {
+  Message handle(ClientRequest.OfAttempt request, Encoding encoding) {
     ForeignTask task = last;
     if (task == null) {
       throw ForeignTask.notInFlight(request.attempt());
     }
-    return task.answer(request, encoding);
+    return task.handle(request, encoding);
   }
 
   @Override
@@ -141,7 +141,9 @@ final class ForeignWorker implements Instruction {
     private void handOver(ForeignTask task, TaskContext context) {
       AtomicBoolean taken = new AtomicBoolean();
       Waits.Wait offering =
-          () -> taken.set(handOver.offer(task, Window.CHECK_MILLIS, TimeUnit.MILLISECONDS));
+          () ->
+              taken.set(
+                  handOver.offer(task, FlowControlWindow.CHECK_MILLIS, TimeUnit.MILLISECONDS));
       while (!taken.get()) {
         context.check();
         context.withoutSlot(() -> Waits.uninterrupted(offering));

@@ -10,14 +10,14 @@ import java.nio.ByteBuffer;
 /// A stream that receives data from a client by sending a `file_request` for each piece. It yields
 /// exactly the announced length, or fails. Not thread-safe.
 final class PieceReceiver extends BlockInput {
-  private final Window window;
+  private final FlowControlWindow window;
   private final Header.FileResponse file;
   private long unaskedBytes;
   private long missingBytes;
   private ByteBuffer piece = ByteBuffer.allocate(0);
 
   /// @param file the header that each piece must have
-  PieceReceiver(Window window, Header.FileResponse file) {
+  PieceReceiver(FlowControlWindow window, Header.FileResponse file) {
     this.window = window;
     this.file = file;
     this.unaskedBytes = file.fileBytes();

@@ -8,12 +8,12 @@ import java.io.IOException;
 
 /// A stream that sends data to a client, as one `file_response` per piece. Not thread-safe.
 final class PieceSender extends BlockOutput {
-  private final Window window;
+  private final FlowControlWindow window;
   private final Header.FileResponse file;
   private final byte[] piece;
   private int filledBytes;
 
-  PieceSender(Window window, Header.FileResponse file) {
+  PieceSender(FlowControlWindow window, Header.FileResponse file) {
     this.window = window;
     this.file = file;
     this.piece = new byte[Math.clamp(file.fileBytes(), 1, Message.PIECE_BYTES)];

@@ -17,10 +17,10 @@ import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.operation.AuditOperations;
 import dev.millrace.cluster.OpenVolumes;
+import dev.millrace.content.EncryptedContentStore;
 import dev.millrace.content.LocalFiles;
-import dev.millrace.content.SealedContentStore;
 import dev.millrace.facade.FrontendService;
-import dev.millrace.files.retention.Requests;
+import dev.millrace.files.retention.DownloadCounter;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
 import dev.millrace.model.ObjectInfo;
@@ -60,7 +60,7 @@ final class ClientFilesTest {
 
   private final SettableClock clock = new SettableClock(1);
   private final byte[] content = new byte[5 * PIECE + 7];
-  private final SealedContentStore sealed;
+  private final EncryptedContentStore encrypted;
   private final Files files;
   private final FrontendService service;
   private final ClientEndpoint endpoint;
@@ -76,27 +76,27 @@ final class ClientFilesTest {
     catalog.withBucket(LAB.value(), new StoragePolicy.Replicated(1));
     var nodes = new MemoryNodes(1);
     var leases = new OpenVolumes(catalog, nodes.volumes(), LostChunks.NONE, new SecureRandom());
-    sealed =
-        new SealedContentStore(
+    encrypted =
+        new EncryptedContentStore(
             catalog,
             nodes,
             leases,
             TestKeys.ring(),
             ids,
             Clock.system(),
-            SealedContentStore.newPool());
-    files = new LocalFiles(catalog, sealed, leases, ids, _ -> {});
+            EncryptedContentStore.newPool());
+    files = new LocalFiles(catalog, encrypted, leases, ids, _ -> {});
     service =
         new FrontendService(
             new FrontendService.Parts(
                 new FilesOnly(files),
                 catalog,
-                sealed,
+                encrypted,
                 TestKeys.ring(),
                 ids,
                 clock,
                 Optional::empty,
-                new Requests(catalog, clock, Duration.ofDays(7))),
+                new DownloadCounter(catalog, clock, Duration.ofDays(7))),
             files::openChosen,
             new Duties(clock));
     old = put(content);

@@ -14,8 +14,8 @@ import dev.millrace.base.Id128;
 import dev.millrace.base.IdSource;
 import dev.millrace.cluster.OpenVolumes;
 import dev.millrace.content.ContentWriter;
+import dev.millrace.content.EncryptedContentStore;
 import dev.millrace.content.LocalFiles;
-import dev.millrace.content.SealedContentStore;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Content;
 import dev.millrace.model.JobId;
@@ -29,7 +29,7 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.WriteOrder;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.cluster.ClientKey;
 import dev.millrace.model.cluster.ClientRight;
 import dev.millrace.model.cluster.ClientUsage;
@@ -94,7 +94,7 @@ final class ForeignWorkerTest {
   private final IdSource ids = new IdSource(clock, new SecureRandom());
   private final BlockingQueue<TaskReport> ends = new LinkedBlockingQueue<>();
   private final CompletableFuture<Worker> offered = new CompletableFuture<>();
-  private final SealedContentStore content;
+  private final EncryptedContentStore content;
   private final ClientEndpoint endpoint;
   private final ScriptedClient client;
   private @Nullable Future<Message> idle;
@@ -107,14 +107,14 @@ final class ForeignWorkerTest {
     var nodes = new MemoryNodes(1);
     var leases = new OpenVolumes(catalog, nodes.volumes(), LostChunks.NONE, new SecureRandom());
     content =
-        new SealedContentStore(
+        new EncryptedContentStore(
             catalog,
             nodes,
             leases,
             TestKeys.ring(),
             ids,
             Clock.system(),
-            SealedContentStore.newPool());
+            EncryptedContentStore.newPool());
     var sandbox = new BubblewrapSandbox(folder, clock, SharedFolders.NONE, DiskScratch.NONE);
     var own =
         new LocalPrograms(
@@ -158,8 +158,8 @@ final class ForeignWorkerTest {
     return client.send(new Header.WorkerStatus(new JobId(job), state), json);
   }
 
-  private WriteOrder writeOrder() {
-    return new WriteOrder(
+  private VersionWriteSpec writeSpec() {
+    return new VersionWriteSpec(
         LAB,
         new ObjectKey("a"),
         new VersionId(ids.timeOrdered()),
@@ -170,14 +170,14 @@ final class ForeignWorkerTest {
         false);
   }
 
-  private static Stored stored(WriteOrder order, Content written, long sizeBytes) {
-    return Stored.plain(sizeBytes, "", written, order.dataKey(), Optional.empty());
+  private static Stored stored(VersionWriteSpec writeSpec, Content written, long sizeBytes) {
+    return Stored.plain(sizeBytes, "", written, writeSpec.dataKey(), Optional.empty());
   }
 
   /// Starts the only task of a new job. Its piece is the line `two`.
   private TaskOrder start() {
     byte[] text = "one\ntwo\nsecret\n".getBytes(UTF_8);
-    WriteOrder file = writeOrder();
+    VersionWriteSpec file = writeSpec();
     ContentWriter writer = content.write(file);
     writer.write(text, 0, text.length);
     Stored input = stored(file, writer.finish(true).content(), text.length);
@@ -199,7 +199,7 @@ final class ForeignWorkerTest {
             2,
             4,
             List.of(part),
-            writeOrder(),
+            writeSpec(),
             Long.MAX_VALUE,
             true,
             Optional.empty(),

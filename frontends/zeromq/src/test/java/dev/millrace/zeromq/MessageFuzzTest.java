@@ -44,8 +44,8 @@ final class MessageFuzzTest extends FuzzTarget {
     List<byte[]> frames =
         List.of(
             in.readNBytes(Math.max(0, in.read())), in.readNBytes(Call.BYTES), in.readAllBytes());
-    if (MessageCodec.read(frames) instanceof Envelope.Whole whole) {
-      ClientCodec.read(whole.message());
+    if (MessageCodec.read(frames) instanceof Envelope.Valid valid) {
+      ClientCodec.read(valid.message());
     }
   }
 }

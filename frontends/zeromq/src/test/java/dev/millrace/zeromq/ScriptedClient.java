@@ -13,7 +13,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.cluster.ClientKey;
 import dev.millrace.model.cluster.ClientRight;
-import dev.millrace.net.messenger.Clients;
+import dev.millrace.net.messenger.ClientService;
 import dev.millrace.wire.message.Header;
 import dev.millrace.wire.message.Message;
 import java.util.Set;
@@ -30,7 +30,7 @@ final class ScriptedClient {
   record Asked(Message request, CompletableFuture<Message> answer) {}
 
   final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
-  final Clients.Handler handler;
+  final ClientService.Handler handler;
 
   ScriptedClient(ClientEndpoint endpoint, ClientKey key) {
     handler =
@@ -60,7 +60,7 @@ final class ScriptedClient {
 
   Future<Message> send(Header header, String json) {
     Message request = new Message(header, Bytes.copyOf(json.replace('\'', '"').getBytes(UTF_8)));
-    return CompletableFuture.supplyAsync(() -> handler.answer(request), Thread::startVirtualThread);
+    return CompletableFuture.supplyAsync(() -> handler.handle(request), Thread::startVirtualThread);
   }
 
   /// A `file_request` with a credit of 2.

@@ -5,19 +5,19 @@ import dev.millrace.balancer.ResumeRule.Refusal;
 import dev.millrace.balancer.admission.EachPlanner;
 import dev.millrace.balancer.admission.JobAdmission;
 import dev.millrace.balancer.admission.JobAdmission.Admitted;
-import dev.millrace.balancer.admission.JobAdmission.Asked;
+import dev.millrace.balancer.admission.JobAdmission.ValidatedRequest;
 import dev.millrace.balancer.admission.OfferedPrograms;
 import dev.millrace.balancer.admission.SandboxAdmission;
 import dev.millrace.balancer.admission.VolunteerRule;
 import dev.millrace.balancer.reuse.JobContent;
-import dev.millrace.balancer.reuse.Origins;
 import dev.millrace.balancer.reuse.PartialReuse;
-import dev.millrace.balancer.reuse.Reuse;
+import dev.millrace.balancer.reuse.ProvenanceLookup;
+import dev.millrace.balancer.reuse.ResultReuse;
 import dev.millrace.balancer.run.CatalogAction.End;
 import dev.millrace.balancer.run.JobViews;
-import dev.millrace.balancer.schedule.AnswerFinder;
 import dev.millrace.balancer.schedule.LiveJobs;
 import dev.millrace.balancer.schedule.OwnedProgram;
+import dev.millrace.balancer.schedule.ResultFinder;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.ErrorInfo;
@@ -49,10 +49,10 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.cluster.Problem;
-import dev.millrace.model.task.AnswerUpdate;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.LogRequest;
 import dev.millrace.model.task.Resources;
+import dev.millrace.model.task.ResultUpdate;
 import dev.millrace.model.task.RunningTask;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.net.Catalog;
@@ -91,12 +91,12 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   private final JobAdmission admission;
   private final SandboxAdmission sandboxes;
   private final EachPlanner each;
-  private final Reuse reuse;
+  private final ResultReuse reuse;
   private final PartialReuse partial;
-  private final Origins origins;
-  private final PastCosts pastCosts;
+  private final ProvenanceLookup provenanceLookup;
+  private final HistoricalCosts historicalCosts;
   private final LiveJobs live;
-  private final AnswerFinder answers;
+  private final ResultFinder results;
   private final JobStarts starts = new JobStarts();
   private final boolean inCluster;
   private final ReentrantLock waking = new ReentrantLock();
@@ -127,13 +127,13 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     this.admission = new JobAdmission(catalog, this.programs, inCluster);
     this.sandboxes = new SandboxAdmission(this.programs, inCluster);
     this.each = new EachPlanner(catalog, content::losses, this.programs);
-    this.reuse = new Reuse(catalog, content);
+    this.reuse = new ResultReuse(catalog, content);
     this.partial = new PartialReuse(catalog, content);
-    this.origins = new Origins(catalog);
-    this.pastCosts = new PastCosts(catalog);
+    this.provenanceLookup = new ProvenanceLookup(catalog);
+    this.historicalCosts = new HistoricalCosts(catalog);
 
     this.live = new LiveJobs(catalog, workers, epoch, ids, clock);
-    this.answers = new AnswerFinder(live, catalog);
+    this.results = new ResultFinder(live, catalog);
   }
 
   /// Lets jobs use volunteers. Call it before the first job begins.
@@ -165,7 +165,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       stored
           .find(JobFilter.ALL, Optional.empty(), StoredJobs.PAGE_JOBS)
           .limit(RECALLED_JOBS)
-          .forEach(pastCosts::add);
+          .forEach(historicalCosts::add);
     }
     int resumed = stored.unfinished().mapToInt(job -> resumeOrPostpone(job.id()) ? 1 : 0).sum();
     live.resumed();
@@ -216,7 +216,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   /// Whether the balancer has no job, and is not accepting one.
   public boolean idle() {
-    return starts.isEmpty() && live.unended().isEmpty();
+    return starts.isEmpty() && live.unfinished().isEmpty();
   }
 
   /// Reports the workers that lose all their tasks, for `health`.
@@ -326,40 +326,40 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     wake();
     live.checkRoom();
     JobRequest request = sandboxes.assign(submitted);
-    Asked asked = admission.ask(id, request);
-    live.checkRoomForFiles(asked.program());
+    ValidatedRequest valid = admission.validate(id, request);
+    live.checkRoomForFiles(valid.program());
     if (request.options().volunteers().wanted()) {
-      VolunteerRule.check(request, asked.call(), live.volunteers().ledger());
+      VolunteerRule.check(request, valid.call(), live.volunteers().ledger());
     }
     if (!request.program().settings().each()) {
       JobRequest.Reuse allowed =
-          asked.call().repeatable() ? request.reuse() : JobRequest.Reuse.APART;
-      return noted(accept(id, request.with(request.program(), allowed), asked), asked, List.of());
+          valid.call().repeatable() ? request.reuse() : JobRequest.Reuse.APART;
+      return noted(accept(id, request.with(request.program(), allowed), valid), valid, List.of());
     }
-    EachPlanner.Plan plan = each.plan(asked, request);
-    live.outputs().remove(asked.bucket(), plan.pruned());
-    JobProgress begun = accept(id, request.with(request.program(), plan.reuse()), plan.asked());
-    return noted(begun, asked, plan.notes());
+    EachPlanner.Plan plan = each.plan(valid, request);
+    live.outputs().remove(valid.bucket(), plan.pruned());
+    JobProgress begun = accept(id, request.with(request.program(), plan.reuse()), plan.validated());
+    return noted(begun, valid, plan.notes());
   }
 
-  private static JobProgress noted(JobProgress begun, Asked asked, List<String> ofPlan) {
+  private static JobProgress noted(JobProgress begun, ValidatedRequest valid, List<String> ofPlan) {
     List<String> notes = new ArrayList<>(ofPlan);
-    asked.linkNote().ifPresent(notes::add);
+    valid.linkNote().ifPresent(notes::add);
     notes.addAll(begun.notes());
     return SandboxAdmission.withWarning(begun.withNotes(notes));
   }
 
-  private JobProgress accept(JobId id, JobRequest request, Asked asked) {
+  private JobProgress accept(JobId id, JobRequest request, ValidatedRequest valid) {
     if (request.reuse() == JobRequest.Reuse.ALLOWED) {
-      Optional<JobProgress> reused = reuse.answer(id, asked);
+      Optional<JobProgress> reused = reuse.completeFromRecord(id, valid);
       if (reused.isPresent()) {
         return reused.get();
       }
     }
-    Admitted admitted = admission.admit(asked);
+    Admitted admitted = admission.admit(valid);
     if (inCluster) {
       OwnedProgram program = OwnedProgram.of(admitted.spec());
-      live.recall(program, pastCosts.take(program));
+      live.recall(program, historicalCosts.take(program));
     }
     Optional<PartialReuse.Found> found =
         request.reuse() == JobRequest.Reuse.ALLOWED
@@ -369,9 +369,9 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     Optional<Sha256> record =
         request.options().volunteers().wanted() || request.reuse() == JobRequest.Reuse.APART
             ? Optional.empty()
-            : Optional.of(asked.result());
+            : Optional.of(valid.result());
     Provenance provenance =
-        Provenance.of(asked.digest(), record).withNotLimited(asked.notLimited());
+        Provenance.of(valid.digest(), record).withNotLimited(valid.notLimited());
     var accept =
         new CatalogCommand.AcceptJob(
             id,
@@ -425,20 +425,20 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   @Override
   public void output(JobId id, OutputStream sink) {
-    new AnswerStream(this::answer, content::open).write(id, sink);
+    new ResultStream(this::result, content::open).write(id, sink);
   }
 
   /// Returns the next part of a job's result that is ready to read, waiting for up to one second.
   /// Fails in the same way as [#output].
   ///
   /// @param task the first task whose piece the reader hasn't received
-  public AnswerUpdate answer(JobId id, int task) {
+  public ResultUpdate result(JobId id, int task) {
     wake();
     if (isPostponed(id)) {
       Waits.pause("job " + id, POSTPONED_PAUSE);
-      return new AnswerUpdate.Pieces(List.of());
+      return new ResultUpdate.Pieces(List.of());
     }
-    return answers.next(id, task);
+    return results.next(id, task);
   }
 
   private JobProgress notLive(JobId id) {
@@ -482,17 +482,17 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   @Override
   public Explanation explain(JobId id, int firstInput, int mostInputs) {
-    return origins.explain(id, firstInput, mostInputs);
+    return provenanceLookup.explain(id, firstInput, mostInputs);
   }
 
   @Override
   public JobProgress again(JobId id) {
-    return submit(origins.again(id));
+    return submit(provenanceLookup.again(id));
   }
 
   @Override
   public JobProgress again(JobId earlier, JobId id) {
-    return submit(id, origins.again(earlier));
+    return submit(id, provenanceLookup.again(earlier));
   }
 
   @Override
@@ -591,7 +591,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     waking.lock();
     try {
       if (sleeping.isEmpty()) {
-        rule.stoppedNormally(live.unended());
+        rule.stoppedNormally(live.unfinished());
       }
     } finally {
       waking.unlock();

@@ -4,7 +4,7 @@
 /// Start with [dev.millrace.balancer.Balancer], which connects the subpackages. A submitted request
 /// is validated by `JobAdmission`. If `Reuse` finds an earlier result, that result is used.
 /// Otherwise the job is committed to the catalog and handed to `LiveJobs`, which runs it and
-/// publishes its result. `AnswerStream` streams the result to readers, and `Retention` cleans up
+/// publishes its result. `ResultStream` streams the result to readers, and `JobCleanup` cleans up
 /// later. Jobs and their finished tasks are recorded in the catalog, so a new balancer can resume
 /// them.
 @NullMarked

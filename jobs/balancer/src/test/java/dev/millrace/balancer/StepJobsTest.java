@@ -32,14 +32,14 @@ import dev.millrace.model.TaskLimits;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.cluster.Equipment;
-import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.InputPart;
 import dev.millrace.model.task.Resources;
 import dev.millrace.model.task.StepReport;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
+import dev.millrace.model.task.WorkerDirective;
 import dev.millrace.model.task.WorkerOffer;
-import dev.millrace.net.LongSteps;
+import dev.millrace.net.LongStepProtection;
 import dev.millrace.net.StepSnapshot;
 import dev.millrace.testkit.MemoryWorker;
 import dev.millrace.testkit.SettableClock;
@@ -169,7 +169,7 @@ final class StepJobsTest {
 
     clock.advanceMillis(61_000);
 
-    next(Directive.Cancel.class);
+    next(WorkerDirective.Cancel.class);
     assertThat(awaitEnd(id).failure().orElseThrow()).contains("client", "60 seconds");
     assertThat(jobs.progress(unleased).job().state().ended()).isFalse();
   }
@@ -213,11 +213,11 @@ final class StepJobsTest {
   @Test
   void orphansAreSparedWhileAnOldStepRuns() {
     JobId id = submit(STEP);
-    assertThat(LongSteps.areRunning(fixture.catalog, clock)).isFalse();
+    assertThat(LongStepProtection.areRunning(fixture.catalog, clock)).isFalse();
     var later = new SettableClock(clock.currentMillis() + Duration.ofHours(20).toMillis());
-    assertThat(LongSteps.areRunning(fixture.catalog, later)).isTrue();
+    assertThat(LongStepProtection.areRunning(fixture.catalog, later)).isTrue();
     jobs.cancel(id);
-    assertThat(LongSteps.areRunning(fixture.catalog, later)).isFalse();
+    assertThat(LongStepProtection.areRunning(fixture.catalog, later)).isFalse();
   }
 
   private long memoryOf(TaskLimits limits) {
@@ -250,11 +250,11 @@ final class StepJobsTest {
   }
 
   private TaskOrder nextOrder() throws InterruptedException {
-    return next(Directive.Start.class).order();
+    return next(WorkerDirective.Start.class).order();
   }
 
-  private <T extends Directive> T next(Class<T> kind) throws InterruptedException {
-    Directive call;
+  private <T extends WorkerDirective> T next(Class<T> kind) throws InterruptedException {
+    WorkerDirective call;
     do {
       call = worker.calls().take();
     } while (!kind.isInstance(call));

@@ -106,7 +106,7 @@ final class StoredJobsTest {
     JobId old = accept("anna");
     finishMany();
     try (Balancer balancer = fixture.newBalancer(catalog)) {
-      assertThat(new Retention(catalog, Clock.system(), Duration.ZERO).inputsInUse()).isEmpty();
+      assertThat(new JobCleanup(catalog, Clock.system(), Duration.ZERO).inputsInUse()).isEmpty();
       balancer.resumeAll();
       // It was found, and can't go on without its program.
       assertThat(balancer.progress(old).job().state()).isEqualTo(JobState.FAILED);
@@ -142,7 +142,7 @@ final class StoredJobsTest {
         .isEqualTo(new Page<>(List.of(first), true));
     assertThat(stored.count(OF_ANNA.owner())).isEqualTo(new JobCounts(1, 0, 0, 0, 1));
 
-    new Retention(catalog, Clock.system(), Duration.ZERO).indexJobs();
+    new JobCleanup(catalog, Clock.system(), Duration.ZERO).indexJobs();
     assertThat(catalog.missingSteps).isZero();
   }
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
 /// section 3). A byte stands for the ISO 8859-1 character with the same number.
 ///
 /// Back-references are refused. RE2 does not have them, because it guarantees a time that is linear
-/// in the input. `\<` and `\>` are not translated: [EdgeLinePattern] matches such expressions
+/// in the input. `\<` and `\>` are not translated: [WordBoundaryPattern] matches such expressions
 /// instead of RE2.
 ///
 /// For example, `^id\(ab\)*+` becomes `\Aid(?:(?:ab))*\x{2b}`. The leading `^` is an anchor, the

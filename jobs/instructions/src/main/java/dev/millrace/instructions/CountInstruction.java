@@ -55,8 +55,8 @@ public final class CountInstruction implements Instruction {
     }
 
     @Override
-    public Optional<Bytes> moved(Bytes state, int by) {
-      return Optional.of(SegmentStates.moved(state, SEGMENT_BYTES, by));
+    public Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
+      return Optional.of(SegmentStates.withShiftedInputs(state, SEGMENT_BYTES, by));
     }
 
     @Override
@@ -95,7 +95,7 @@ public final class CountInstruction implements Instruction {
 
     @Override
     public void reduce(
-        List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream answer)
+        List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream jobResult)
         throws IOException {
       long[] lines = new long[inputs.size()];
       long[] words = new long[inputs.size()];
@@ -115,7 +115,7 @@ public final class CountInstruction implements Instruction {
           }
         }
       }
-      table.print(inputs, lines, words, answer);
+      table.print(inputs, lines, words, jobResult);
     }
   }
 }

@@ -27,8 +27,8 @@ record Crc32cCall() implements SummaryCall {
   }
 
   @Override
-  public Optional<Bytes> moved(Bytes state, int by) {
-    return Optional.of(SegmentStates.moved(state, SEGMENT_BYTES, by));
+  public Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
+    return Optional.of(SegmentStates.withShiftedInputs(state, SEGMENT_BYTES, by));
   }
 
   @Override
@@ -53,7 +53,8 @@ record Crc32cCall() implements SummaryCall {
   }
 
   @Override
-  public void reduce(List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream answer)
+  public void reduce(
+      List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream jobResult)
       throws IOException {
     int[] crcs = new int[inputs.size()]; // the CRC32C of no bytes is 0
     for (TaskResult result : results) {
@@ -65,7 +66,7 @@ record Crc32cCall() implements SummaryCall {
     }
     for (int i = 0; i < crcs.length; i++) {
       String hex = HexFormat.of().toHexDigits(crcs[i]);
-      ChecksumLine.print(answer, hex, inputs.get(i).label());
+      ChecksumLine.print(jobResult, hex, inputs.get(i).label());
     }
   }
 }

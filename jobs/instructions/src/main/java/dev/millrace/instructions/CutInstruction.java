@@ -128,7 +128,7 @@ public final class CutInstruction implements Instruction {
   }
 
   /// Selects and prints the requested bytes or fields of a line.
-  private sealed interface Taking {
+  private sealed interface LineSelector {
     /// @param end the end of the line, excluding its line feed
     void take(byte[] bytes, int start, int end, OutputStream output) throws IOException;
 
@@ -137,7 +137,7 @@ public final class CutInstruction implements Instruction {
   }
 
   /// @param between the separator of the ranges in the output
-  private record ByteCut(CutList list, Bytes between, byte lineEnd) implements Taking {
+  private record ByteCut(CutList list, Bytes between, byte lineEnd) implements LineSelector {
     @Override
     public void take(byte[] bytes, int start, int end, OutputStream output) throws IOException {
       int length = end - start;
@@ -160,7 +160,7 @@ public final class CutInstruction implements Instruction {
   /// @param between the separator of the fields in the output
   private record FieldCut(
       CutList list, byte delimiter, Bytes between, byte lineEnd, boolean delimitedOnly)
-      implements Taking {
+      implements LineSelector {
     @Override
     public void take(byte[] bytes, int start, int end, OutputStream output) throws IOException {
       int fieldEnd = fieldEnd(bytes, start, end);
@@ -205,15 +205,15 @@ public final class CutInstruction implements Instruction {
   }
 
   /// Runs `cut` line by line. The input is split into pieces only if lines end with a line feed.
-  private record CutCall(Taking taking) implements EachLine {
+  private record CutCall(LineSelector selector) implements PerLineCall {
     @Override
     public Split split() {
-      return taking.lineEnd() == '\n' ? new Split.Lines() : new Split.WholeFile();
+      return selector.lineEnd() == '\n' ? new Split.Lines() : new Split.WholeFile();
     }
 
     @Override
     public byte lineEnd() {
-      return taking.lineEnd();
+      return selector.lineEnd();
     }
 
     @Override
@@ -222,14 +222,14 @@ public final class CutInstruction implements Instruction {
     }
 
     @Override
-    public Optional<Bytes> moved(Bytes state, int by) {
+    public Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
       return Optional.of(state); // the state is always empty
     }
 
     @Override
     public void line(byte[] bytes, int start, int end, Place place, OutputStream output)
         throws IOException {
-      taking.take(bytes, start, end, output);
+      selector.take(bytes, start, end, output);
     }
   }
 }

@@ -49,7 +49,7 @@ public final class DecompressInstruction implements Instruction, Unpacker {
     }
 
     @Override
-    public Optional<Bytes> moved(Bytes state, int by) {
+    public Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
       return Optional.of(state); // the state is always empty
     }
 

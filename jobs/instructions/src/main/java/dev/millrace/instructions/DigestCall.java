@@ -22,9 +22,9 @@ import java.util.Optional;
 /// @param algorithm the JDK's name for the algorithm
 record DigestCall(String algorithm) implements SummaryCall {
   @Override
-  public Optional<Bytes> moved(Bytes state, int by) {
+  public Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
     int segmentBytes = Integer.BYTES + Digests.named(algorithm).getDigestLength();
-    return Optional.of(SegmentStates.moved(state, segmentBytes, by));
+    return Optional.of(SegmentStates.withShiftedInputs(state, segmentBytes, by));
   }
 
   @Override
@@ -54,7 +54,8 @@ record DigestCall(String algorithm) implements SummaryCall {
   }
 
   @Override
-  public void reduce(List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream answer)
+  public void reduce(
+      List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream jobResult)
       throws IOException {
     byte[] ofNothing = Digests.named(algorithm).digest();
     byte[][] digests = new byte[inputs.size()][];
@@ -68,7 +69,7 @@ record DigestCall(String algorithm) implements SummaryCall {
       }
     }
     for (int i = 0; i < digests.length; i++) {
-      ChecksumLine.print(answer, Text.hex(digests[i]), inputs.get(i).label());
+      ChecksumLine.print(jobResult, Text.hex(digests[i]), inputs.get(i).label());
     }
   }
 }

@@ -105,8 +105,8 @@ public final class GrepInstruction implements Instruction {
     /// Line numbers restart for each input, so they don't prevent reuse at a different position in
     /// the job.
     @Override
-    public Optional<Bytes> moved(Bytes state, int by) {
-      return Optional.of(SegmentStates.moved(state, SEGMENT_BYTES, by));
+    public Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
+      return Optional.of(SegmentStates.withShiftedInputs(state, SEGMENT_BYTES, by));
     }
 
     @Override
@@ -162,7 +162,7 @@ public final class GrepInstruction implements Instruction {
     }
 
     private void reduce(
-        List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream answer)
+        List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream jobResult)
         throws IOException {
       long[] counts = new long[inputs.size()];
       for (TaskResult result : results) {
@@ -173,7 +173,7 @@ public final class GrepInstruction implements Instruction {
       }
       for (int i = 0; i < counts.length; i++) {
         String prefix = counts.length > 1 ? inputs.get(i).label() + ":" : "";
-        answer.write((prefix + counts[i] + "\n").getBytes(UTF_8));
+        jobResult.write((prefix + counts[i] + "\n").getBytes(UTF_8));
       }
     }
   }

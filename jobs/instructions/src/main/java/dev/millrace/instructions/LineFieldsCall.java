@@ -24,7 +24,7 @@ record LineFieldsCall(CutList list, Bytes between, byte lineEnd, boolean delimit
   }
 
   @Override
-  public Optional<Bytes> moved(Bytes state, int by) {
+  public Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
     return Optional.of(state); // the state is always empty
   }
 

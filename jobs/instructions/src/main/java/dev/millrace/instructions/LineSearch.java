@@ -44,7 +44,7 @@ record LineSearch(
     }
     PatternCost.checkEscapes(regex.chars().filter(c -> c == '\\').count());
     LinePattern pattern =
-        edges ? EdgeLinePattern.of(regex.toString()) : Re2LinePattern.of(regex.toString());
+        edges ? WordBoundaryPattern.of(regex.toString()) : Re2LinePattern.of(regex.toString());
     return new LineSearch(ignoreCase, literal, all && literal.isPresent(), pattern);
   }
 }

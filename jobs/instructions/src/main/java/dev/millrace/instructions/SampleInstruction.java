@@ -60,7 +60,7 @@ public final class SampleInstruction implements Instruction {
         "not a number from 0 to 100, such as 0.5");
   }
 
-  private record SampleCall(double share, int seed) implements EachLine {
+  private record SampleCall(double share, int seed) implements PerLineCall {
     private static final double UNIT = 0x1p-53;
 
     @Override

@@ -9,7 +9,7 @@ final class SegmentStates {
   private SegmentStates() {}
 
   /// Returns a state with the numbers of its inputs increased by `by`.
-  static Bytes moved(Bytes state, int recordBytes, int by) {
+  static Bytes withShiftedInputs(Bytes state, int recordBytes, int by) {
     if (by == 0) {
       return state;
     }

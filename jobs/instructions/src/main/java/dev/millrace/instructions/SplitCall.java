@@ -13,9 +13,9 @@ import java.io.OutputStream;
 /// goes to depends on all earlier lines. An empty input produces no files.
 ///
 /// @param count the number of lines or bytes per file
-record SplitCall(By by, long count, SplitNames.Form names) implements Call {
+record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
   /// Determines where each output file ends.
-  enum By {
+  enum Mode {
     /// A part ends after `count` lines.
     LINES,
     /// A part ends after `count` bytes.
@@ -42,7 +42,7 @@ record SplitCall(By by, long count, SplitNames.Form names) implements Call {
     for (long at = 0; at < window.size; ) {
       context.beginFile(next.next());
       at =
-          switch (by) {
+          switch (mode) {
             case LINES -> window.writeLines(at, count, output);
             case BYTES -> window.write(at, window.end(at, count), output);
             case LINE_BYTES -> window.write(at, window.lineBytesEnd(at, count), output);

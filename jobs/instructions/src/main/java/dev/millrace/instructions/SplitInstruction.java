@@ -1,7 +1,7 @@
 package dev.millrace.instructions;
 
 import dev.millrace.base.Text;
-import dev.millrace.instructions.SplitCall.By;
+import dev.millrace.instructions.SplitCall.Mode;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.plugin.Option;
 import dev.millrace.plugin.Options;
@@ -54,7 +54,7 @@ public final class SplitInstruction implements Instruction {
   /// Collects the options as they are parsed, and builds the call.
   private static final class Parts {
     private boolean cut;
-    private By by = By.LINES;
+    private Mode mode = Mode.LINES;
     private long count = USUAL_LINES;
     private int length;
     private boolean digits;
@@ -65,30 +65,30 @@ public final class SplitInstruction implements Instruction {
       String value = option.value();
       switch (option.option().name()) {
         case "numeric-suffixes" -> digits = true;
-        case "lines" -> by(By.LINES, option.typed(), value);
-        case "bytes" -> by(By.BYTES, option.typed(), value);
-        case "line-bytes" -> by(By.LINE_BYTES, option.typed(), value);
+        case "lines" -> by(Mode.LINES, option.typed(), value);
+        case "bytes" -> by(Mode.BYTES, option.typed(), value);
+        case "line-bytes" -> by(Mode.LINE_BYTES, option.typed(), value);
         case "suffix-length" -> length = length(option.typed(), value);
         case "additional-suffix" -> additional = additional(value);
         default -> prefix = value;
       }
     }
 
-    private void by(By chosen, String option, String value) {
+    private void by(Mode chosen, String option, String value) {
       if (cut) {
         throw INFO.invalid("option " + option, "cannot split in more than one way");
       }
       OptionalLong size =
-          chosen == By.LINES && !value.matches("\\+?\\d+")
+          chosen == Mode.LINES && !value.matches("\\+?\\d+")
               ? OptionalLong.empty()
               : SplitSize.parse(value);
       if (size.isEmpty()) {
         throw INFO.invalid(
             option + " '" + Text.printable(value) + "'",
-            chosen == By.LINES ? "not a number of lines" : "not a size such as 100M or 64KB");
+            chosen == Mode.LINES ? "not a number of lines" : "not a size such as 100M or 64KB");
       }
       cut = true;
-      by = chosen;
+      mode = chosen;
       count = size.getAsLong();
     }
 
@@ -110,7 +110,7 @@ public final class SplitInstruction implements Instruction {
     }
 
     SplitCall call() {
-      return new SplitCall(by, count, new SplitNames.Form(prefix, length, digits, additional));
+      return new SplitCall(mode, count, new SplitNames.Form(prefix, length, digits, additional));
     }
   }
 }

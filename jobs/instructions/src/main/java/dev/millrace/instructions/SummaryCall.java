@@ -11,7 +11,7 @@ import java.util.List;
 /// is printed.
 interface SummaryCall extends Call {
   /// Prints the summaries from the results of all pieces, which are in the order of the input.
-  void reduce(List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream answer)
+  void reduce(List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream result)
       throws IOException;
 
   @Override

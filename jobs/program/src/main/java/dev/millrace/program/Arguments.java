@@ -22,7 +22,7 @@ import java.util.Optional;
 final class Arguments {
   private final InstructionInfo instruction;
   private final KnownOptions known;
-  private final List<KnownOptions.Given> options = new ArrayList<>();
+  private final List<KnownOptions.GivenOption> options = new ArrayList<>();
   private final List<String> words = new ArrayList<>();
 
   private Arguments(InstructionInfo instruction) {
@@ -64,7 +64,7 @@ final class Arguments {
         case Word.Options read -> {
           options.addAll(read.given());
           if (read.valueFollows()) {
-            KnownOptions.Given last = options.removeLast();
+            KnownOptions.GivenOption last = options.removeLast();
             if (++i == arguments.size()) {
               throw instruction.invalid("option " + last.typed(), "its value is missing");
             }
@@ -73,8 +73,8 @@ final class Arguments {
         }
       }
     }
-    Optional<KnownOptions.Given> lacking =
-        options.stream().filter(KnownOptions.Given::lacking).findFirst();
+    Optional<KnownOptions.GivenOption> lacking =
+        options.stream().filter(KnownOptions.GivenOption::lacking).findFirst();
     if (lacking.isPresent()) {
       throw MillraceException.invalid(
           known.lacking(lacking.get().typed(), arguments, List.of(), false));

@@ -51,7 +51,7 @@ public interface Call {
   /// on the positions of the inputs, on other inputs, or on how they were split.
   ///
   /// @param by the difference between the new and the old position of each input
-  default Optional<Bytes> moved(Bytes state, int by) {
+  default Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
     return Optional.empty();
   }
 

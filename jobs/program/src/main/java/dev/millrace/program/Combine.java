@@ -33,7 +33,7 @@ public sealed interface Combine {
     /// @param inputs all inputs, in job order
     /// @param results the task results in piece order. The pieces cover the concatenated inputs
     ///   exactly
-    void reduce(List<InputFile> inputs, List<TaskResult> results, OutputStream answer)
+    void reduce(List<InputFile> inputs, List<TaskResult> results, OutputStream result)
         throws IOException;
   }
 

@@ -5,7 +5,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.InstructionInfo;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +75,7 @@ public final class Instructions {
                 ErrorCode.NO_SUCH_PROGRAM,
                 "program '%s': left out when the node started: %s"
                     .formatted(Text.printable(name), one.why())))
-        .orElseGet(() -> Missing.program(name, others(), byName.keySet()));
+        .orElseGet(() -> NotFoundErrors.program(name, others(), byName.keySet()));
   }
 
   private String others() {

@@ -60,7 +60,7 @@ public interface TaskContext {
   /// the task must be able to do all its work alone.
   ///
   /// @param step a unit of work that takes a few milliseconds and does not throw
-  default void assist(BooleanSupplier step) {}
+  default void offerToIdleSlot(BooleanSupplier step) {}
 
   /// The number of this task in its stage, from 0.
   int task();
@@ -116,7 +116,7 @@ public interface TaskContext {
   /// waits for its slot. The task's thread must therefore call [#check] every 100 ms. A task can
   /// have only one [ExternalWork] at a time. If tasks are not time-sliced, this method simply runs
   /// `work`.
-  default void accompanied(ExternalWork externalWork, Work work) throws IOException {
+  default void runWithExternalWork(ExternalWork externalWork, Work work) throws IOException {
     work.run();
   }
 

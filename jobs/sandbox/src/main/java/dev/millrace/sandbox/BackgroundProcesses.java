@@ -43,12 +43,13 @@ public final class BackgroundProcesses {
   private static final Pattern FILE_WAIT =
       Pattern.compile("request_wait_answer|fuse|folio|page_bit|lock_page");
 
-  private final Attempt attempt;
+  private final SupervisedProcess supervised;
   private final BooleanSupplier ended;
   private final BooleanSupplier outputWaits;
 
-  BackgroundProcesses(Attempt attempt, BooleanSupplier ended, BooleanSupplier outputWaits) {
-    this.attempt = attempt;
+  BackgroundProcesses(
+      SupervisedProcess supervised, BooleanSupplier ended, BooleanSupplier outputWaits) {
+    this.supervised = supervised;
     this.ended = ended;
     this.outputWaits = outputWaits;
   }
@@ -77,12 +78,12 @@ public final class BackgroundProcesses {
         !ended.getAsBoolean();
         pause = Math.min(2 * pause, PAUSE_NANOS)) {
       Optional<ProcessStat> hold =
-          attempt.members().stream()
+          supervised.members().stream()
               .filter(process -> process.read("cmdline").endsWith("sleep\0" + HOLD_SECONDS + "\0"))
               .findFirst();
       if (hold.isPresent()) {
         List<ProcessStat> idle = awaitIdle(hold.get());
-        if (attempt.isEnding()) {
+        if (supervised.isEnding()) {
           return List.of(); // The processes keep their grace period.
         }
         idle.forEach(BackgroundProcesses::kill);
@@ -104,7 +105,7 @@ public final class BackgroundProcesses {
         LockSupport.parkNanos(PAUSE_NANOS);
         left = leftovers(hold);
         // A process that waits for a core, a disk or the node makes no progress, but isn't idle.
-        if (attempt.isPaused()
+        if (supervised.isPaused()
             || outputWaits.getAsBoolean()
             || left.stream().anyMatch(BackgroundProcesses::isActive)) {
           active++;
@@ -126,7 +127,7 @@ public final class BackgroundProcesses {
   /// The live processes, except `hold` and its ancestors.
   private List<ProcessStat> list(ProcessStat hold) {
     Map<Long, ProcessStat> all = new TreeMap<>();
-    attempt.members().forEach(process -> all.put(process.id(), process));
+    supervised.members().forEach(process -> all.put(process.id(), process));
     ProcessStat own = all.remove(hold.id());
     while (own != null) {
       own = all.remove(own.parent());

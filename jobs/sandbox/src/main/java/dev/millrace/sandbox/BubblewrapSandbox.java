@@ -5,8 +5,8 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.SandboxLevel;
+import dev.millrace.sandbox.BubblewrapStarter.Tools;
 import dev.millrace.sandbox.SandboxReport.Property;
-import dev.millrace.sandbox.SandboxedStart.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   private @Nullable SandboxResources resources;
 
   @GuardedBy("this")
-  private @Nullable ProgramStart sandboxed;
+  private @Nullable ProgramStarter sandboxed;
 
   /// Written only under this object's lock.
   private volatile @Nullable SandboxReport report;
@@ -89,7 +89,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   /// without a restart. A level that has passed is only ever replaced by a better one.
   public synchronized SandboxReport retest() {
     SandboxReport known = report;
-    ProgramStart proven = sandboxed;
+    ProgramStarter proven = sandboxed;
     if (known != null && known.complete() && known.level() == SandboxLevel.FULL) {
       return known;
     }
@@ -176,44 +176,47 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     String title = IsolationProperty.BUBBLEWRAP.title();
     if (bubblewrap.isEmpty()) {
       return testLauncher(
-          open, view, Property.unfair(title, "it is not installed", Remedies.INSTALL_BUBBLEWRAP));
+          open,
+          view,
+          Property.missingOptional(title, "it is not installed", SandboxAdvice.INSTALL_BUBBLEWRAP));
     }
     if (facts.root() && setpriv.isEmpty()) {
       return testLauncher(
           open,
           view,
-          Property.unfair(title, "root can't use it without setpriv", Remedies.INSTALL_UTIL_LINUX));
+          Property.missingOptional(
+              title, "root can't use it without setpriv", SandboxAdvice.INSTALL_UTIL_LINUX));
     }
-    var start =
-        new SandboxedStart(
+    var bubblewrapStarter =
+        new BubblewrapStarter(
             open,
             open.shown().orElseThrow(),
             view,
             open.shells(shell()),
             new Tools(bubblewrap.get(), setpriv),
             weakened);
-    sandboxed = start;
-    SelfTest test = new SelfTest(open, start);
+    sandboxed = bubblewrapStarter;
+    SelfTest test = new SelfTest(open, bubblewrapStarter);
     Optional<String> problem = test.startProblem();
     if (problem.isEmpty()) {
       return test.run(List.of());
     }
     String why = problem.get();
-    return Remedies.lacksNamespaces(why, facts)
+    return SandboxAdvice.lacksNamespaces(why, facts)
         ? testLauncher(
             open,
             view,
-            Property.unfair(
-                IsolationProperty.NAMESPACES.title(), why, Remedies.namespaces(why, facts)))
+            Property.missingOptional(
+                IsolationProperty.NAMESPACES.title(), why, SandboxAdvice.namespaces(why, facts)))
         : test.stopped(why);
   }
 
   @GuardedBy("this")
   private SandboxReport testLauncher(SandboxResources open, HostView view, Property lacking) {
     try {
-      var start = new LaunchedStart(open, view, shell());
-      sandboxed = start;
-      return new SelfTest(open, start).run(List.of(lacking));
+      var landlockStarter = new LandlockStarter(open, view, shell());
+      sandboxed = landlockStarter;
+      return new SelfTest(open, landlockStarter).run(List.of(lacking));
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.IO_ERROR) {
         throw e;
@@ -253,7 +256,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   /// Removes the sandbox's copies of files that no longer exist, and stops idle launchers.
   public synchronized void removeOrphans() {
     if (resources != null) {
-      resources.shown().ifPresent(ShownFiles::removeOrphans);
+      resources.shown().ifPresent(ExposedFiles::removeOrphans);
       resources.launchers().removeIdle();
     }
   }
@@ -275,9 +278,10 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   public RunningProgram start(SandboxRequest request) {
     if (request.unsandboxed()) {
 
-      return foreign(request).orElseGet(() -> new PlainStart(resources(), shell()).start(request));
+      return foreign(request)
+          .orElseGet(() -> new UnsandboxedStarter(resources(), shell()).start(request));
     }
-    ProgramStart start = complete();
+    ProgramStarter start = complete();
     if (request.image().isPresent()) {
       report().requireImages("image");
     }
@@ -286,7 +290,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
 
   @Override
   public RunningProgram start(SandboxRequest request, CommandRun run) {
-    if (request.unsandboxed() || !(complete() instanceof SandboxedStart bubblewrap)) {
+    if (request.unsandboxed() || !(complete() instanceof BubblewrapStarter bubblewrap)) {
       return start(run.wrapped(request));
     }
     Optional<String> sharing =
@@ -323,9 +327,9 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     }
   }
 
-  private synchronized ProgramStart complete() {
+  private synchronized ProgramStarter complete() {
     SandboxReport found = report();
-    ProgramStart start = sandboxed;
+    ProgramStarter start = sandboxed;
     if (!found.complete() || start == null) {
       throw new MillraceException(ErrorCode.SANDBOX_INCOMPLETE, found.refusal());
     }
@@ -343,7 +347,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
         try {
           return ForeignBinary.platform(file.host(), here.get())
               .map(platform ->
-                  new NeverStarted(
+                  new UnstartableProgram(
                       "program '%s': exec format error: it is for %s: ship one for Linux on %s"
                           .formatted(program, platform, facts.architecture())));
         } catch (IOException e) {

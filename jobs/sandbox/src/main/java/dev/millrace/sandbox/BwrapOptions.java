@@ -51,7 +51,7 @@ final class BwrapOptions {
   /// @param lacking the options in [#OPTIONAL] that this version of bubblewrap doesn't support
   static List<String> of(
       HostView view,
-      ShownFiles shown,
+      ExposedFiles shown,
       SandboxRequest request,
       List<Path> files,
       Optional<Path> onDisk,
@@ -103,9 +103,9 @@ final class BwrapOptions {
     return options;
   }
 
-  private static List<String> hostFiles(HostView view, ShownFiles shown) {
+  private static List<String> hostFiles(HostView view, ExposedFiles shown) {
     List<String> options = new ArrayList<>(view.options());
-    view.installed().shown().forEach(file -> options.addAll(file.options()));
+    view.installed().exposedPaths().forEach(file -> options.addAll(file.options()));
     options.addAll(List.of("--ro-bind", shown.passwd().toString(), "/etc/passwd"));
     options.addAll(List.of("--ro-bind", shown.group().toString(), "/etc/group"));
     options.addAll(List.of("--ro-bind", shown.hosts().toString(), "/etc/hosts"));

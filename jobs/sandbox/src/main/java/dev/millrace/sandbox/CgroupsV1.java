@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /// Manages cgroups version 1, in which each controller has its own hierarchy: `memory`, `pids`,
 /// `cpu`, `cpuacct` and `freezer`. Some may be missing. (Linux,
 /// Documentation/admin-guide/cgroup-v1)
-final class CgroupsV1 implements ControlGroups {
+final class CgroupsV1 implements CgroupFactory {
   /// The folder that an administrator creates at the root of a hierarchy for an unprivileged user.
   private static final String GIVEN = "millrace";
 
@@ -27,7 +27,7 @@ final class CgroupsV1 implements ControlGroups {
   /// Creates the folder `name` in each hierarchy. If permitted, it goes inside this process's
   /// cgroup, whose limits then apply to all attempts together. Otherwise it goes in the `millrace`
   /// folder at the root.
-  static CgroupsV1 open(Map<Controller, GroupMounts.Place> places, String name) {
+  static CgroupsV1 open(Map<Controller, CgroupMounts.Place> places, String name) {
     Map<Controller, Path> bases = new EnumMap<>(Controller.class);
     places.forEach((controller, place) ->
         candidates(place, name)
@@ -38,7 +38,7 @@ final class CgroupsV1 implements ControlGroups {
   }
 
   /// The places where the folder `name` can be created, the best first.
-  static Stream<Path> candidates(GroupMounts.Place place, String name) {
+  static Stream<Path> candidates(CgroupMounts.Place place, String name) {
     return Stream.of(place.own(), place.mount().resolve(GIVEN)).map(parent -> parent.resolve(name));
   }
 
@@ -78,7 +78,7 @@ final class CgroupsV1 implements ControlGroups {
   }
 
   @Override
-  public ControlGroup make(String name) throws IOException {
+  public Cgroup make(String name) throws IOException {
     Set<Path> folders = new LinkedHashSet<>();
     for (Path base : folders()) {
       folders.add(base.resolve(name));
@@ -97,10 +97,10 @@ final class CgroupsV1 implements ControlGroups {
 
   @Override
   public void close() {
-    ControlFiles.removeRemains(List.copyOf(folders()));
+    CgroupFiles.removeRemains(List.copyOf(folders()));
   }
 
-  private final class Group implements ControlGroup {
+  private final class Group implements Cgroup {
     private final KernelFiles counters = new KernelFiles();
     private static final long NO_OWN_QUOTA = -1;
     private static final String MEMORY_LIMIT = "memory.limit_in_bytes";
@@ -116,22 +116,22 @@ final class CgroupsV1 implements ControlGroups {
     @Override
     public void limit(SandboxLimits limits) throws IOException {
       if (has(Controller.MEMORY)) {
-        ControlFiles.write(file(Controller.MEMORY, MEMORY_LIMIT), limits.memoryBytes());
-        ControlFiles.writeIfThere(
+        CgroupFiles.write(file(Controller.MEMORY, MEMORY_LIMIT), limits.memoryBytes());
+        CgroupFiles.writeIfThere(
             file(Controller.MEMORY, "memory.memsw.limit_in_bytes"), limits.memoryBytes());
-        ControlFiles.writeIfThere(file(Controller.MEMORY, "memory.swappiness"), 0);
+        CgroupFiles.writeIfThere(file(Controller.MEMORY, "memory.swappiness"), 0);
       }
       if (has(Controller.PIDS)) {
-        ControlFiles.write(file(Controller.PIDS, "pids.max"), limits.processes() + OWN_PROCESSES);
+        CgroupFiles.write(file(Controller.PIDS, "pids.max"), limits.processes() + OWN_PROCESSES);
       }
       if (has(Controller.CPU)) {
-        ControlFiles.write(file(Controller.CPU, "cpu.cfs_period_us"), PERIOD_MICROS);
+        CgroupFiles.write(file(Controller.CPU, "cpu.cfs_period_us"), PERIOD_MICROS);
         Path quota = file(Controller.CPU, "cpu.cfs_quota_us");
         try {
-          ControlFiles.write(quota, ControlGroups.quotaMicros(limits));
+          CgroupFiles.write(quota, CgroupFactory.quotaMicros(limits));
         } catch (IOException _) {
           // The kernel rejects a quota above an ancestor's. The ancestor's quota then applies.
-          ControlFiles.write(quota, NO_OWN_QUOTA);
+          CgroupFiles.write(quota, NO_OWN_QUOTA);
         }
       }
     }
@@ -158,18 +158,18 @@ final class CgroupsV1 implements ControlGroups {
 
     @Override
     public List<Path> joins() {
-      return folders.stream().map(folder -> folder.resolve(ControlFiles.PROCESSES)).toList();
+      return folders.stream().map(folder -> folder.resolve(CgroupFiles.PROCESSES)).toList();
     }
 
     @Override
     public void freeze(boolean frozen) {
       if (!has(Controller.FREEZER)) {
-        throw NoGroups.noFreezer();
+        throw NoCgroups.noFreezer();
       }
-      Path state = file(Controller.FREEZER, ControlFiles.FREEZER_STATE);
+      Path state = file(Controller.FREEZER, CgroupFiles.FREEZER_STATE);
       try {
-        ControlFiles.write(state, frozen ? "FROZEN" : "THAWED");
-        ControlFiles.settle(() -> !ControlFiles.read(state).equals("FREEZING"));
+        CgroupFiles.write(state, frozen ? "FROZEN" : "THAWED");
+        CgroupFiles.awaitCondition(() -> !CgroupFiles.read(state).equals("FREEZING"));
       } catch (IOException e) {
         // the attempt has ended, and the group is gone
       }
@@ -177,12 +177,12 @@ final class CgroupsV1 implements ControlGroups {
 
     @Override
     public void killAll() {
-      folders.forEach(ControlFiles::killAll);
+      folders.forEach(CgroupFiles::killAll);
     }
 
     @Override
     public boolean empty() {
-      return folders.stream().allMatch(folder -> ControlFiles.processes(folder).isEmpty());
+      return folders.stream().allMatch(folder -> CgroupFiles.processes(folder).isEmpty());
     }
 
     @Override
@@ -195,15 +195,14 @@ final class CgroupsV1 implements ControlGroups {
     @Override
     public long memoryBytes() {
       return has(Controller.MEMORY)
-          ? ControlFiles.withoutPageCache(
-              counters, file(Controller.MEMORY, "memory.usage_in_bytes"))
+          ? CgroupFiles.withoutPageCache(counters, file(Controller.MEMORY, "memory.usage_in_bytes"))
           : 0;
     }
 
     @Override
     public long memoryPeakBytes() {
       return has(Controller.MEMORY)
-          ? ControlFiles.withoutPageCache(
+          ? CgroupFiles.withoutPageCache(
               counters, file(Controller.MEMORY, "memory.max_usage_in_bytes"))
           : 0;
     }
@@ -232,7 +231,7 @@ final class CgroupsV1 implements ControlGroups {
       counters.close();
       boolean removed = true;
       for (Path folder : folders) {
-        removed &= ControlFiles.remove(folder);
+        removed &= CgroupFiles.remove(folder);
       }
       return removed;
     }

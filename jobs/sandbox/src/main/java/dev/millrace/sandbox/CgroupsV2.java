@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 /// ```
 ///
 /// (Linux, Documentation/admin-guide/cgroup-v2.rst; systemd, CGROUP_DELEGATION.md)
-final class CgroupsV2 implements ControlGroups {
+final class CgroupsV2 implements CgroupFactory {
   static final String SUPERVISOR = "supervisor";
   private static final String HANDED_ON = "cgroup.subtree_control";
   private static final Set<Controller> WANTED =
@@ -38,7 +38,7 @@ final class CgroupsV2 implements ControlGroups {
 
   /// Returns the needed controllers that are available in a cgroup.
   static Set<Controller> available(Path group) {
-    List<String> names = List.of(ControlFiles.read(group.resolve("cgroup.controllers")).split(" "));
+    List<String> names = List.of(CgroupFiles.read(group.resolve("cgroup.controllers")).split(" "));
     Set<Controller> available = EnumSet.noneOf(Controller.class);
     for (Controller controller : WANTED) {
       if (names.contains(controller.kernelName())) {
@@ -59,11 +59,11 @@ final class CgroupsV2 implements ControlGroups {
     // of the kernel cannot be moved.
     boolean machine = !Files.exists(part.resolve("cgroup.type"));
     if (!machine
-        && (ControlFiles.processes(part).contains(self)
-            || ControlFiles.processes(leaf).contains(self))) {
+        && (CgroupFiles.processes(part).contains(self)
+            || CgroupFiles.processes(leaf).contains(self))) {
       // Several nodes can share the subtree, and another one may be doing the same right now.
       Files.createDirectories(leaf);
-      for (long process : ControlFiles.processes(part)) {
+      for (long process : CgroupFiles.processes(part)) {
         move(process, part, leaf);
       }
     }
@@ -76,9 +76,9 @@ final class CgroupsV2 implements ControlGroups {
 
   private static void move(long process, Path from, Path to) throws IOException {
     try {
-      ControlFiles.write(to.resolve(ControlFiles.PROCESSES), process);
+      CgroupFiles.write(to.resolve(CgroupFiles.PROCESSES), process);
     } catch (IOException e) {
-      if (ControlFiles.processes(from).contains(process)) {
+      if (CgroupFiles.processes(from).contains(process)) {
         throw e; // the process still exists, so the error is real
       }
     }
@@ -89,7 +89,7 @@ final class CgroupsV2 implements ControlGroups {
         controllers.stream()
             .map(controller -> "+" + controller.kernelName())
             .collect(Collectors.joining(" "));
-    ControlFiles.write(group.resolve(HANDED_ON), all);
+    CgroupFiles.write(group.resolve(HANDED_ON), all);
   }
 
   @Override
@@ -107,11 +107,11 @@ final class CgroupsV2 implements ControlGroups {
 
   @Override
   public String remedy() {
-    return GroupsFinder.DELEGATION;
+    return CgroupFinder.DELEGATION;
   }
 
   @Override
-  public ControlGroup make(String name) throws IOException {
+  public Cgroup make(String name) throws IOException {
     Path folder = base.resolve(name);
     Files.createDirectory(folder);
     return new Group(folder);
@@ -119,10 +119,10 @@ final class CgroupsV2 implements ControlGroups {
 
   @Override
   public void close() {
-    ControlFiles.removeRemains(List.of(base));
+    CgroupFiles.removeRemains(List.of(base));
   }
 
-  private final class Group implements ControlGroup {
+  private final class Group implements Cgroup {
     private final KernelFiles counters = new KernelFiles();
     private final Path folder;
 
@@ -133,16 +133,15 @@ final class CgroupsV2 implements ControlGroups {
     @Override
     public void limit(SandboxLimits limits) throws IOException {
       if (controllers.contains(Controller.MEMORY)) {
-        ControlFiles.write(file("memory.max"), limits.memoryBytes());
-        ControlFiles.writeIfThere(file("memory.swap.max"), 0);
-        ControlFiles.writeIfThere(file("memory.oom.group"), 1);
+        CgroupFiles.write(file("memory.max"), limits.memoryBytes());
+        CgroupFiles.writeIfThere(file("memory.swap.max"), 0);
+        CgroupFiles.writeIfThere(file("memory.oom.group"), 1);
       }
       if (controllers.contains(Controller.PIDS)) {
-        ControlFiles.write(file("pids.max"), limits.processes() + OWN_PROCESSES);
+        CgroupFiles.write(file("pids.max"), limits.processes() + OWN_PROCESSES);
       }
       if (controllers.contains(Controller.CPU)) {
-        ControlFiles.write(
-            file("cpu.max"), ControlGroups.quotaMicros(limits) + " " + PERIOD_MICROS);
+        CgroupFiles.write(file("cpu.max"), CgroupFactory.quotaMicros(limits) + " " + PERIOD_MICROS);
       }
     }
 
@@ -152,15 +151,16 @@ final class CgroupsV2 implements ControlGroups {
 
     @Override
     public List<Path> joins() {
-      return List.of(file(ControlFiles.PROCESSES));
+      return List.of(file(CgroupFiles.PROCESSES));
     }
 
     @Override
     public void freeze(boolean frozen) {
       try {
         long wanted = frozen ? 1 : 0;
-        ControlFiles.write(file("cgroup.freeze"), wanted);
-        ControlFiles.settle(() -> ControlFiles.number(file("cgroup.events"), "frozen") == wanted);
+        CgroupFiles.write(file("cgroup.freeze"), wanted);
+        CgroupFiles.awaitCondition(
+            () -> CgroupFiles.number(file("cgroup.events"), "frozen") == wanted);
       } catch (IOException e) {
         // the attempt has ended, and the group is gone
       }
@@ -169,15 +169,15 @@ final class CgroupsV2 implements ControlGroups {
     @Override
     public void killAll() {
       try {
-        ControlFiles.write(file("cgroup.kill"), 1);
+        CgroupFiles.write(file("cgroup.kill"), 1);
       } catch (IOException e) {
-        ControlFiles.killAll(folder); // before Linux 5.14
+        CgroupFiles.killAll(folder); // before Linux 5.14
       }
     }
 
     @Override
     public boolean empty() {
-      return ControlFiles.processes(folder).isEmpty();
+      return CgroupFiles.processes(folder).isEmpty();
     }
 
     @Override
@@ -187,12 +187,12 @@ final class CgroupsV2 implements ControlGroups {
 
     @Override
     public long memoryBytes() {
-      return ControlFiles.withoutPageCache(counters, file("memory.current"));
+      return CgroupFiles.withoutPageCache(counters, file("memory.current"));
     }
 
     @Override
     public long memoryPeakBytes() {
-      return ControlFiles.withoutPageCache(counters, file("memory.peak")); // from Linux 5.19 on
+      return CgroupFiles.withoutPageCache(counters, file("memory.peak")); // from Linux 5.19 on
     }
 
     @Override
@@ -213,7 +213,7 @@ final class CgroupsV2 implements ControlGroups {
     @Override
     public boolean remove() {
       counters.close();
-      return ControlFiles.remove(folder);
+      return CgroupFiles.remove(folder);
     }
   }
 }

@@ -9,6 +9,6 @@ import java.util.Optional;
 public record CommandRun(Optional<String> job, Optional<CommandWrapper> wrapper) {
   /// The request for a sandbox that is used only once.
   SandboxRequest wrapped(SandboxRequest request) {
-    return wrapper.map(steps -> steps.around(request)).orElse(request);
+    return wrapper.map(steps -> steps.wrap(request)).orElse(request);
   }
 }

@@ -92,7 +92,7 @@ public record CommandWrapper(List<Integer> okStatuses, int maxNames) {
   }
 
   /// Returns `request` with a shell around its command.
-  SandboxRequest around(SandboxRequest request) {
+  SandboxRequest wrap(SandboxRequest request) {
     Optional<ImageRoot> image = request.image();
     List<String> words =
         new ArrayList<>(image.isPresent() ? HostTools.command("sh") : List.of("/usr/bin/sh"));

@@ -53,18 +53,18 @@ public final class HostTools {
     return String.join(" ", command(""));
   }
 
-  static Path folder(ShownFiles shown) {
+  static Path folder(ExposedFiles shown) {
     return shown.folder().resolve("tools");
   }
 
-  static Path loader(ShownFiles shown) {
+  static Path loader(ExposedFiles shown) {
     return folder(shown).resolve(LOADER);
   }
 
   /// Fills [#folder].
   ///
   /// @throws MillraceException SANDBOX_INCOMPLETE
-  static void copy(ShownFiles shown, MachineFacts facts, Starter starter) {
+  static void copy(ExposedFiles shown, MachineFacts facts, ProcessStarter starter) {
     try {
       Map<String, Path> files = new HashMap<>();
       Path ldd = tool(facts, "ldd");
@@ -93,7 +93,7 @@ public final class HostTools {
     return facts.tool(name).orElseThrow(() -> new IOException(name + " is missing"));
   }
 
-  private static Map<String, Path> libraries(Path ldd, Path tool, Starter starter)
+  private static Map<String, Path> libraries(Path ldd, Path tool, ProcessStarter starter)
       throws IOException {
     Process process =
         starter.start(List.of(ldd.toString(), tool.toString()), Map.of(), ImageFiles.TOP);

@@ -35,7 +35,7 @@ record HostView(List<String> options, InstalledFiles installed, List<Path> share
     paths.add(Path.of("/usr"));
     BESIDE_USR.forEach(name -> paths.add(Path.of("/", name)));
     ETC.forEach(name -> paths.add(Path.of("/etc", name)));
-    Stream.concat(installed.shown().stream(), installed.startUpFiles().stream())
+    Stream.concat(installed.exposedPaths().stream(), installed.startUpFiles().stream())
         .map(file -> Path.of(file.inside()))
         .filter(path -> !Files.isSymbolicLink(path))
         .forEach(paths::add);

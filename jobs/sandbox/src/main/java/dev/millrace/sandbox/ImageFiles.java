@@ -53,12 +53,12 @@ public record ImageFiles(Path root) {
   /// Adds what container runtimes provide and programs rely on: an account for the sandbox's user,
   /// the names of the loopback address, and a writable `/var/tmp`. Idempotent.
   public void prepare() throws IOException {
-    String users = withEntry(text(Path.of("/etc/passwd")), ShownFiles.PASSWD);
-    String groups = withEntry(text(Path.of("/etc/group")), ShownFiles.GROUP);
+    String users = withEntry(text(Path.of("/etc/passwd")), ExposedFiles.PASSWD);
+    String groups = withEntry(text(Path.of("/etc/group")), ExposedFiles.GROUP);
     Path etc = writableFolder(TOP.resolve("etc"));
     write(etc.resolve("passwd"), users);
     write(etc.resolve("group"), groups);
-    write(etc.resolve("hosts"), ShownFiles.HOSTS);
+    write(etc.resolve("hosts"), ExposedFiles.HOSTS);
     // With this mount point in place, a sandbox can mount /etc as a whole.
     Files.createDirectory(cleared(etc.resolve(Path.of(PythonSite.INSIDE).getFileName())));
     Path temporary = cleared(writableFolder(TOP.resolve("var")).resolve("tmp"));

@@ -46,13 +46,13 @@ final class InstalledFiles {
   ///
   /// @param inside its absolute path in a sandbox
   /// @param options the bubblewrap options that expose it
-  record Shown(String inside, List<String> options) {}
+  record ExposedPath(String inside, List<String> options) {}
 
   private final Path root;
   private final Clock clock;
 
   @GuardedBy("this")
-  private @Nullable List<Shown> known;
+  private @Nullable List<ExposedPath> known;
 
   @GuardedBy("this")
   private long foundNanos;
@@ -63,8 +63,8 @@ final class InstalledFiles {
     this.clock = clock;
   }
 
-  synchronized List<Shown> shown() {
-    List<Shown> all = known;
+  synchronized List<ExposedPath> exposedPaths() {
+    List<ExposedPath> all = known;
     if (all == null || clock.nanoTime() - foundNanos >= FRESH_NANOS) {
       all = find();
       known = all;
@@ -75,8 +75,8 @@ final class InstalledFiles {
 
   /// Files that programs can do without, but complain about if they exist and can't be read, as
   /// under Landlock.
-  List<Shown> startUpFiles() {
-    List<Shown> all = new ArrayList<>();
+  List<ExposedPath> startUpFiles() {
+    List<ExposedPath> all = new ArrayList<>();
     add(root.resolve("etc/ssl/openssl.cnf"), all);
     add(root.resolve("etc/pki/tls/openssl.cnf"), all);
     Stream.of(namesInEtc())
@@ -89,9 +89,9 @@ final class InstalledFiles {
     return Objects.requireNonNullElse(root.resolve("etc").toFile().list(), new String[0]);
   }
 
-  private List<Shown> find() {
+  private List<ExposedPath> find() {
 
-    List<Shown> all = new ArrayList<>();
+    List<ExposedPath> all = new ArrayList<>();
     Stream.concat(
             Stream.of(namesInEtc())
                 .filter(CONFIGURATION.asMatchPredicate())
@@ -104,7 +104,7 @@ final class InstalledFiles {
 
   /// Adds the parts of `path` that may be exposed, and returns whether that is all of it. A folder
   /// is added as a single entry where possible, because each entry slows down every start.
-  private boolean add(Path path, List<Shown> all) {
+  private boolean add(Path path, List<ExposedPath> all) {
     String inside = "/" + root.relativize(path);
     try {
       if (SECRET.matcher(String.valueOf(path.getFileName())).matches()) {
@@ -112,7 +112,7 @@ final class InstalledFiles {
       }
       if (Files.isSymbolicLink(path)) { // A bind would expose the link's target.
         all.add(
-            new Shown(
+            new ExposedPath(
                 inside, List.of("--symlink", Files.readSymbolicLink(path).toString(), inside)));
         return true;
       }
@@ -122,20 +122,20 @@ final class InstalledFiles {
           || !(folder || Files.isRegularFile(path))) {
         return false;
       }
-      List<Shown> parts = new ArrayList<>();
+      List<ExposedPath> parts = new ArrayList<>();
       if (folder && !addAll(path, parts)) {
         all.addAll(parts);
         return false;
       }
       // The file may be uninstalled before the list is refreshed.
-      all.add(new Shown(inside, List.of("--ro-bind-try", path.toString(), inside)));
+      all.add(new ExposedPath(inside, List.of("--ro-bind-try", path.toString(), inside)));
       return true;
     } catch (IOException | UncheckedIOException _) {
       return false;
     }
   }
 
-  private boolean addAll(Path folder, List<Shown> parts) throws IOException {
+  private boolean addAll(Path folder, List<ExposedPath> parts) throws IOException {
     boolean whole = true;
     try (Stream<Path> entries = Files.list(folder)) {
       for (Path entry : entries.sorted().toList()) {

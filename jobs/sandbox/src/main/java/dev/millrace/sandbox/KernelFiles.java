@@ -38,14 +38,14 @@ final class KernelFiles implements Closeable {
     return new String(buffer, 0, Math.max(0, file.read(buffer)), UTF_8);
   }
 
-  /// Like [ControlFiles#number(Path)].
+  /// Like [CgroupFiles#number(Path)].
   long number(Path path) {
-    return ControlFiles.parse(readOrEmpty(path).strip());
+    return CgroupFiles.parse(readOrEmpty(path).strip());
   }
 
-  /// Like [ControlFiles#number(Path, String)].
+  /// Like [CgroupFiles#number(Path, String)].
   long number(Path path, String name) {
-    return ControlFiles.parse(readOrEmpty(path), name);
+    return CgroupFiles.parse(readOrEmpty(path), name);
   }
 
   private String readOrEmpty(Path path) {
@@ -59,7 +59,7 @@ final class KernelFiles implements Closeable {
   @Override
   public synchronized void close() {
     closed = true;
-    open.values().forEach(Undo::closeQuietly);
+    open.values().forEach(CleanupSteps::closeQuietly);
     open.clear();
   }
 }

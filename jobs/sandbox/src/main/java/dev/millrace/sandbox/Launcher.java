@@ -31,7 +31,7 @@ final class Launcher implements AutoCloseable {
   private final int landlockAbi;
   private volatile boolean busy;
 
-  Launcher(Starter starter) throws IOException {
+  Launcher(ProcessStarter starter) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of(JVM_OPTIONS.split(" ")));
@@ -82,7 +82,7 @@ final class Launcher implements AutoCloseable {
   /// Stops the launcher, which first kills its program.
   @Override
   public void close() {
-    Undo.closeQuietly(requests);
+    CleanupSteps.closeQuietly(requests);
     Waits.uninterrupted(() -> jvm.waitFor(EXIT_SECONDS, TimeUnit.SECONDS));
   }
 

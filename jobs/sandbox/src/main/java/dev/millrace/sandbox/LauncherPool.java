@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// A pool of idle launchers. It never holds more than the peak number of concurrent programs. A
 /// launcher sees none of its programs' data, so all jobs share the pool. Thread-safe.
 final class LauncherPool implements AutoCloseable {
-  private final Starter starter;
+  private final ProcessStarter starter;
 
   /// The idle launchers, most recently used first.
   @GuardedBy("this")
@@ -22,15 +22,15 @@ final class LauncherPool implements AutoCloseable {
   @GuardedBy("this")
   private boolean closed;
 
-  LauncherPool(Starter starter) {
+  LauncherPool(ProcessStarter starter) {
     this.starter = starter;
   }
 
-  /// Lends a launcher until `undo` runs.
-  Launcher take(Undo undo) throws IOException {
+  /// Lends a launcher until `cleanup` runs.
+  Launcher take(CleanupSteps cleanup) throws IOException {
     Launcher waiting = poll();
     Launcher taken = waiting != null ? waiting : new Launcher(starter);
-    undo.add(() -> {
+    cleanup.add(() -> {
       if (!offer(taken)) {
         taken.close();
       }

@@ -16,10 +16,10 @@ public record MachineSize(long memoryBytes, int processors) {
       return Optional.empty();
     }
     long totalBytes = Long.parseLong(memory.get().replace(" kB", "")) * ByteUnits.KIB;
-    GroupMounts groups =
-        GroupMounts.parse(
-            ControlFiles.read(Path.of("/proc/self/mountinfo")),
-            ControlFiles.read(Path.of("/proc/self/cgroup")));
+    CgroupMounts groups =
+        CgroupMounts.parse(
+            CgroupFiles.read(Path.of("/proc/self/mountinfo")),
+            CgroupFiles.read(Path.of("/proc/self/cgroup")));
     return Optional.of(
         new MachineSize(
             Math.min(totalBytes, memoryLimit(groups)),
@@ -27,7 +27,7 @@ public record MachineSize(long memoryBytes, int processors) {
   }
 
   private static Optional<String> field(String file, String name) {
-    return ControlFiles.read(Path.of(file))
+    return CgroupFiles.read(Path.of(file))
         .lines()
         .filter(line -> line.startsWith(name))
         .map(line -> line.substring(name.length()).strip())
@@ -35,17 +35,17 @@ public record MachineSize(long memoryBytes, int processors) {
   }
 
   /// The memory limit of the container or service in which this process runs.
-  static long memoryLimit(GroupMounts groups) {
+  static long memoryLimit(CgroupMounts groups) {
     return Optional.ofNullable(groups.v1().get(Controller.MEMORY))
         .map(place -> lowest(place, "memory.limit_in_bytes"))
         .or(() -> groups.v2().map(place -> lowest(place, "memory.max")))
         .orElse(Long.MAX_VALUE);
   }
 
-  private static long lowest(GroupMounts.Place place, String file) {
+  private static long lowest(CgroupMounts.Place place, String file) {
     long lowest = Long.MAX_VALUE;
     for (Path at = place.own(); at != null && at.startsWith(place.mount()); at = at.getParent()) {
-      String limit = ControlFiles.read(at.resolve(file));
+      String limit = CgroupFiles.read(at.resolve(file));
       if (limit.matches("\\d{1,18}")) {
         lowest = Math.min(lowest, Long.parseLong(limit));
       }

@@ -2,7 +2,7 @@ package dev.millrace.sandbox;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ByteUnits;
-import dev.millrace.sandbox.EndRules.Cause;
+import dev.millrace.sandbox.ExitClassifier.Cause;
 import dev.millrace.sandbox.launcher.ProcessTree;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Enforces limits by measuring the descendants of one process, where no cgroup does it. A program
 /// can exceed a limit until the next poll. Any controllers that the machine does have still apply.
 /// Thread-safe.
-final class PolledGroup implements ControlGroup {
+final class PolledGroup implements Cgroup {
   /// A folder on disk is measured once in this many polls, because all its files must be listed.
   private static final int POLLS_PER_WALK = 20;
 
@@ -37,7 +37,7 @@ final class PolledGroup implements ControlGroup {
   /// The memory of all processes, and that of the largest one. Both include files in memory.
   private record Memory(long totalBytes, long largestBytes) {}
 
-  private final ControlGroup cgroup;
+  private final Cgroup cgroup;
   private final ProcessHandle root;
   private final SandboxLimits limits;
   private final List<String> inMemory;
@@ -60,7 +60,7 @@ final class PolledGroup implements ControlGroup {
   private final AtomicLong polls = new AtomicLong();
 
   private PolledGroup(
-      ControlGroup cgroup,
+      Cgroup cgroup,
       ProcessHandle root,
       SandboxLimits limits,
       List<String> inMemory,
@@ -75,10 +75,7 @@ final class PolledGroup implements ControlGroup {
 
   /// The group of a sandbox whose `/dev/shm`, and perhaps `/tmp`, are file systems in memory.
   static PolledGroup inNamespace(
-      ControlGroup cgroup,
-      ProcessHandle bubblewrap,
-      SandboxLimits limits,
-      boolean scratchInMemory) {
+      Cgroup cgroup, ProcessHandle bubblewrap, SandboxLimits limits, boolean scratchInMemory) {
     return new PolledGroup(
         cgroup,
         bubblewrap,
@@ -89,14 +86,14 @@ final class PolledGroup implements ControlGroup {
 
   /// The group of the next program of a launcher.
   static PolledGroup onDisk(
-      ControlGroup cgroup, ProcessHandle launcher, SandboxLimits limits, Path scratch) {
+      Cgroup cgroup, ProcessHandle launcher, SandboxLimits limits, Path scratch) {
     return new PolledGroup(cgroup, launcher, limits, List.of(), Optional.of(scratch));
   }
 
   /// If the machine runs out of memory between two polls, the kernel should spare the node.
   static void preferAsOomVictim(long process) {
     try {
-      ControlFiles.write(Path.of("/proc/" + process + "/oom_score_adj"), 1000);
+      CgroupFiles.write(Path.of("/proc/" + process + "/oom_score_adj"), 1000);
     } catch (IOException _) {
       // The kernel then chooses by size.
     }
@@ -133,7 +130,7 @@ final class PolledGroup implements ControlGroup {
   public Cause poll() {
     List<ProcessStat> members = members();
     if (members.stream().mapToInt(ProcessStat::threads).sum()
-        > limits.processes() + ControlGroups.OWN_PROCESSES) {
+        > limits.processes() + CgroupFactory.OWN_PROCESSES) {
       return Cause.OUT_OF_PROCESSES;
     }
     long fileBytes = 0;
@@ -230,7 +227,7 @@ final class PolledGroup implements ControlGroup {
     if (onDisk.isEmpty() && root.isAlive()) {
       // bubblewrap is killed next. A child that it started in between would wait for it forever.
       Libc.signal(root.pid(), Libc.SIGSTOP);
-      ControlFiles.settle(() ->
+      CgroupFiles.awaitCondition(() ->
           ProcessStat.of(root.pid())
               .filter(stat -> stat.state() != 'T' && !stat.isDead())
               .isEmpty());

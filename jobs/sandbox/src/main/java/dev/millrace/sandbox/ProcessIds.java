@@ -47,7 +47,7 @@ final class ProcessIds {
   ///
   /// @param firstProcess the folder in `/proc` of the sandbox's only process
   void vary(Path firstProcess) {
-    Undo descriptors = new Undo();
+    CleanupSteps descriptors = new CleanupSteps();
     try {
       Process nsenter =
           resources.starter().start(command(firstProcess, descriptors), Map.of(), Path.of("/"));
@@ -66,7 +66,7 @@ final class ProcessIds {
     }
   }
 
-  private List<String> command(Path firstProcess, Undo descriptors) throws IOException {
+  private List<String> command(Path firstProcess, CleanupSteps descriptors) throws IOException {
     Path nsenter =
         resources.facts().tool("nsenter").orElseThrow(() -> new IOException("nsenter is missing"));
     int namespace = Libc.open(firstProcess.resolve("ns/pid"));
@@ -85,7 +85,7 @@ final class ProcessIds {
     return words;
   }
 
-  private static Path path(int descriptor, Undo descriptors) throws IOException {
+  private static Path path(int descriptor, CleanupSteps descriptors) throws IOException {
     if (descriptor < 0) {
       throw new IOException("the sandbox's namespaces can't be opened");
     }

@@ -24,18 +24,18 @@ public final class PythonSite {
   }
 
   /// Replaces the folder's path by the real one, for a program that runs without namespaces.
-  static void relocate(Map<String, String> environment, ShownFiles shown) {
+  static void relocate(Map<String, String> environment, ExposedFiles shown) {
     environment.computeIfPresent(
         VARIABLE,
         (_, path) ->
             path.startsWith(INSIDE) ? folder(shown) + path.substring(INSIDE.length()) : path);
   }
 
-  static Path folder(ShownFiles shown) {
+  static Path folder(ExposedFiles shown) {
     return shown.folder().resolve("python");
   }
 
-  static void create(ShownFiles shown) throws IOException {
+  static void create(ExposedFiles shown) throws IOException {
     Path folder = Files.createDirectory(folder(shown));
     shown.open(
         Files.writeString(folder.resolve(MODULE), StartScript.resource(MODULE)), "r--r-----");

@@ -44,9 +44,10 @@ public final class RealPaths {
   private final Pattern ownFile;
 
   /// @param folder contains `program`, and gets a link to each [ReadOnlyFolder]
-  RealPaths(SandboxRequest request, Path folder, Path scratch, Undo undo) throws IOException {
+  RealPaths(SandboxRequest request, Path folder, Path scratch, CleanupSteps cleanup)
+      throws IOException {
     this.request = request;
-    this.root = withPlainName(folder, undo);
+    this.root = withPlainName(folder, cleanup);
     this.scratch =
         scratch.equals(folder) || !scratch.startsWith(folder)
             ? scratch
@@ -62,13 +63,13 @@ public final class RealPaths {
   }
 
   /// A path is inserted into commands without quotes, so a home such as `My Data` needs an alias.
-  private static Path withPlainName(Path folder, Undo undo) throws IOException {
+  private static Path withPlainName(Path folder, CleanupSteps cleanup) throws IOException {
     if (PLAIN.matcher(folder.toString()).matches()) {
       return folder;
     }
     Path alias =
         Files.createSymbolicLink(Path.of("/tmp/millrace-" + RunFolder.randomName()), folder);
-    undo.remove(alias);
+    cleanup.remove(alias);
     return alias;
   }
 

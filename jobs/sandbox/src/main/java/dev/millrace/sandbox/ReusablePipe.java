@@ -20,13 +20,13 @@ final class ReusablePipe {
   private final Path path;
   private final FileInputStream rest;
 
-  /// @param undo gets the steps that close the pipe
-  ReusablePipe(int capacityBytes, Undo undo) throws IOException {
+  /// @param cleanup gets the steps that close the pipe
+  ReusablePipe(int capacityBytes, CleanupSteps cleanup) throws IOException {
     int descriptor = Libc.pipe(capacityBytes);
-    undo.add(() -> Libc.close(descriptor));
+    cleanup.add(() -> Libc.close(descriptor));
     this.path = Path.of("/proc/self").toRealPath().resolve("fd/" + descriptor);
     // house: a channel can't say how many bytes a pipe holds
-    this.rest = undo.close(new FileInputStream(path.toFile()));
+    this.rest = cleanup.close(new FileInputStream(path.toFile()));
   }
 
   /// The name under which this user's processes can open the pipe.

@@ -53,7 +53,7 @@ final class ReusableSandbox implements AutoCloseable {
 
   private static final String INIT = CommandWrapper.FOR_INIT + StartScript.resource("init.sh");
 
-  private final Attempt attempt;
+  private final SupervisedProcess supervised;
   private final List<ReusablePipe> pipes;
   private final BufferedReader statuses;
   private final Path firstProcess;
@@ -61,7 +61,7 @@ final class ReusableSandbox implements AutoCloseable {
   private final SandboxState unused;
 
   @GuardedBy("this")
-  private final Undo undo;
+  private final CleanupSteps cleanup;
 
   @GuardedBy("this")
   private @Nullable Run current;
@@ -72,42 +72,45 @@ final class ReusableSandbox implements AutoCloseable {
   @GuardedBy("this")
   private boolean ended;
 
-  private ReusableSandbox(SandboxedStart start, SandboxRequest request, Undo undo)
+  private ReusableSandbox(
+      BubblewrapStarter bubblewrapStarter, SandboxRequest request, CleanupSteps cleanup)
       throws IOException {
-    this.undo = undo;
+    this.cleanup = cleanup;
     this.pipes =
         List.of(
-            new ReusablePipe(inputPipeBytes(undo), undo),
-            new ReusablePipe(DATA_PIPE_BYTES, undo),
-            new ReusablePipe(ERROR_PIPE_BYTES, undo));
-    this.attempt = start.startInit(request, pipes.stream().map(ReusablePipe::path).toList());
-    undo.add(attempt::close);
-    this.statuses = new BufferedReader(new InputStreamReader(attempt.stdout(), UTF_8));
+            new ReusablePipe(inputPipeBytes(cleanup), cleanup),
+            new ReusablePipe(DATA_PIPE_BYTES, cleanup),
+            new ReusablePipe(ERROR_PIPE_BYTES, cleanup));
+    this.supervised =
+        bubblewrapStarter.startInit(request, pipes.stream().map(ReusablePipe::path).toList());
+    cleanup.add(supervised::close);
+    this.statuses = new BufferedReader(new InputStreamReader(supervised.stdout(), UTF_8));
     tell(INIT);
     if (statuses.readLine() == null) {
-      throw new IOException("its first process has ended: " + attempt.await());
+      throw new IOException("its first process has ended: " + supervised.await());
     }
-    this.firstProcess = attempt.firstProcess();
-    start.varyIds(firstProcess);
-    this.proc = undo.close(new KernelFiles());
+    this.firstProcess = supervised.firstProcess();
+    bubblewrapStarter.varyIds(firstProcess);
+    this.proc = cleanup.close(new KernelFiles());
     this.unused = SandboxState.read(firstProcess, pipes, proc);
   }
 
-  private static int inputPipeBytes(Undo undo) {
+  private static int inputPipeBytes(CleanupSteps cleanup) {
     if (!LARGE_PIPES.tryAcquire()) {
       return DATA_PIPE_BYTES;
     }
-    undo.add(LARGE_PIPES::release);
+    cleanup.add(LARGE_PIPES::release);
     return LARGE_PIPE_BYTES;
   }
 
   /// Sets up a sandbox with the files and the limits of `request`.
   ///
-  /// @throws MillraceException as for [SandboxedStart#start], and IO_ERROR if the sandbox ends
+  /// @throws MillraceException as for [BubblewrapStarter#start], and IO_ERROR if the sandbox ends
   ///   immediately
-  static ReusableSandbox open(SandboxedStart start, SandboxRequest request) {
-    Undo undo = new Undo();
-    ReusableSandbox sandbox = undo.orUndo(() -> new ReusableSandbox(start, request, undo));
+  static ReusableSandbox open(BubblewrapStarter bubblewrapStarter, SandboxRequest request) {
+    CleanupSteps cleanup = new CleanupSteps();
+    ReusableSandbox sandbox =
+        cleanup.orUndo(() -> new ReusableSandbox(bubblewrapStarter, request, cleanup));
     Thread.ofPlatform().daemon().name("sandbox-status").start(sandbox::readStatuses);
     return sandbox;
   }
@@ -121,10 +124,10 @@ final class ReusableSandbox implements AutoCloseable {
   /// Starts a command after which the first process does the steps of `wrapper`.
   synchronized Optional<RunningProgram> start(
       SandboxRequest request, Optional<CommandWrapper> wrapper) {
-    if (ended || current != null || !attempt.restartTime(request.limits().timeMillis())) {
+    if (ended || current != null || !supervised.restartTime(request.limits().timeMillis())) {
       return Optional.empty();
     }
-    Undo streams = new Undo();
+    CleanupSteps streams = new CleanupSteps();
     Run run = streams.orUndo(() -> new Run(streams));
     current = run;
     runs++;
@@ -138,8 +141,8 @@ final class ReusableSandbox implements AutoCloseable {
 
   private void tell(String commands) {
     try {
-      attempt.stdin().write(commands.getBytes(UTF_8));
-      attempt.stdin().flush();
+      supervised.stdin().write(commands.getBytes(UTF_8));
+      supervised.stdin().flush();
     } catch (IOException _) {
       // The sandbox has ended, and its exit status will report why.
     }
@@ -164,7 +167,7 @@ final class ReusableSandbox implements AutoCloseable {
         && USUAL_STATUSES.contains(status)
         && runs < MAX_RUNS
         && isClean()
-        && attempt.restartTime(IDLE_MILLIS)) {
+        && supervised.restartTime(IDLE_MILLIS)) {
       current.finish(Optional.of(new SandboxEnd.Exited(Integer.parseInt(status))));
     } else {
       tell("exit " + status + "\n");
@@ -173,7 +176,7 @@ final class ReusableSandbox implements AutoCloseable {
 
   private boolean isClean() {
     try {
-      return !attempt.hasReachedLimit()
+      return !supervised.hasReachedLimit()
           && SandboxState.read(firstProcess, pipes, proc).equals(unused);
     } catch (IOException | DirectoryIteratorException _) {
       return false;
@@ -204,7 +207,7 @@ final class ReusableSandbox implements AutoCloseable {
         for (ReusablePipe pipe : pipes) {
           pipe.drain();
         }
-        attempt.resume();
+        supervised.resume();
       } catch (IOException _) {
         close();
       }
@@ -216,7 +219,7 @@ final class ReusableSandbox implements AutoCloseable {
   public synchronized void close() {
     ended = true;
     if (current == null) {
-      undo.run();
+      cleanup.run();
     }
   }
 
@@ -229,21 +232,21 @@ final class ReusableSandbox implements AutoCloseable {
 
   /// One program in the sandbox.
   private final class Run implements RunningProgram {
-    private final Undo streams;
+    private final CleanupSteps streams;
 
     /// Closes this process's write ends. They keep the outputs from reaching end of file before the
     /// program has opened them.
-    private final Undo writers = new Undo();
+    private final CleanupSteps writers = new CleanupSteps();
 
     private final OutputStream stdin;
     private final InputStream stdout;
     private final InputStream stderr;
-    private final long earlierCpuNanos = attempt.cpuNanos();
+    private final long earlierCpuNanos = supervised.cpuNanos();
 
     /// The value is empty when the run ends together with the sandbox.
     private final CompletableFuture<Optional<SandboxEnd>> end = new CompletableFuture<>();
 
-    Run(Undo streams) throws IOException {
+    Run(CleanupSteps streams) throws IOException {
       this.streams = streams;
       streams.add(writers);
       this.stdin = writers.close(pipes.get(0).openWriter());
@@ -282,57 +285,57 @@ final class ReusableSandbox implements AutoCloseable {
 
     @Override
     public SandboxEnd await() {
-      return Attempt.await(end).orElseGet(attempt::await);
+      return SupervisedProcess.await(end).orElseGet(supervised::await);
     }
 
     @Override
     public List<String> awaitBackground(BooleanSupplier outputWaits) {
-      return new BackgroundProcesses(attempt, end::isDone, outputWaits).await();
+      return new BackgroundProcesses(supervised, end::isDone, outputWaits).await();
     }
 
     @Override
     public boolean reachedProcessLimit() {
-      return !leftClean() && attempt.reachedProcessLimit();
+      return !leftClean() && supervised.reachedProcessLimit();
     }
 
     @Override
     public void kill() {
-      whileCurrent(this, attempt::kill);
+      whileCurrent(this, supervised::kill);
     }
 
     @Override
     public boolean isOutOfTime() {
-      return attempt.isOutOfTime();
+      return supervised.isOutOfTime();
     }
 
     @Override
     public void terminate() {
-      whileCurrent(this, attempt::terminate);
+      whileCurrent(this, supervised::terminate);
     }
 
     @Override
     public void pause() {
-      whileCurrent(this, attempt::pause);
+      whileCurrent(this, supervised::pause);
     }
 
     @Override
     public void resume() {
-      whileCurrent(this, attempt::resume);
+      whileCurrent(this, supervised::resume);
     }
 
     @Override
     public long cpuNanos() {
-      return attempt.cpuNanos() - earlierCpuNanos;
+      return supervised.cpuNanos() - earlierCpuNanos;
     }
 
     @Override
     public long memoryBytes() {
-      return attempt.memoryBytes();
+      return supervised.memoryBytes();
     }
 
     @Override
     public long memoryPeakBytes() {
-      return attempt.memoryPeakBytes();
+      return supervised.memoryPeakBytes();
     }
 
     @Override

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /// is random at the restricted level. At the level none, programs can create sockets in their
 /// scratch space, so its path must be short instead.
 final class RunFolder {
-  /// The suffix of the folder that holds all of these, next to the [ShownFiles].
+  /// The suffix of the folder that holds all of these, next to the [ExposedFiles].
   static final String PARENT = "-runs";
 
   /// The path of a socket has at most 107 bytes, and Python's `multiprocessing` adds 32 to
@@ -36,18 +36,23 @@ final class RunFolder {
   private static final int NAME_BYTES = 16;
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  private final ShownFiles shown;
+  private final ExposedFiles shown;
   private final Path path;
   private final Path scratch;
   private final List<Path> readable = new ArrayList<>();
 
-  /// @param undo removes the folder. No process of the run may be left by then
+  /// @param cleanup removes the folder. No process of the run may be left by then
   /// @param name distinguishes the run from the others of this sandbox
-  RunFolder(ShownFiles shown, SandboxRequest request, SandboxLevel level, String name, Undo undo)
+  RunFolder(
+      ExposedFiles shown,
+      SandboxRequest request,
+      SandboxLevel level,
+      String name,
+      CleanupSteps cleanup)
       throws IOException {
     this.shown = shown;
     this.path = shown.sibling(PARENT).resolve(level == SandboxLevel.NONE ? name : randomName());
-    undo.add(() -> remove(path));
+    cleanup.add(() -> remove(path));
     createFolder(path.resolve("program"));
     readable.add(path);
     this.scratch = createScratch(path.resolve(SCRATCH), level);
@@ -55,7 +60,7 @@ final class RunFolder {
     shown.handOver(Files.createDirectory(scratch().resolve("out")));
     for (ReadOnlyFile file : request.files()) {
       Path source = shown.show(file.host(), file.folder());
-      undo.add(() -> shown.release(source));
+      cleanup.add(() -> shown.release(source));
       readable.add(source);
       link(source, path.resolve(file.inside().substring(1)));
     }
@@ -76,7 +81,7 @@ final class RunFolder {
   }
 
   /// Removes the folders of all runs, including those that a killed node left.
-  static void removeAll(ShownFiles shown) {
+  static void removeAll(ExposedFiles shown) {
     Path parent = Path.of(shown.folder() + PARENT);
     for (String name : Objects.requireNonNullElse(parent.toFile().list(), new String[0])) {
       remove(parent.resolve(name));

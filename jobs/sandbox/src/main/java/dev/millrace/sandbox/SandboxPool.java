@@ -28,7 +28,7 @@ final class SandboxPool {
           job,
           request.withOnly(List.of("sh")),
           request.files().stream()
-              .map(file -> ShownFiles.check(file.host(), file.folder()))
+              .map(file -> ExposedFiles.requireFileIdentity(file.host(), file.folder()))
               .toList());
     }
   }
@@ -40,7 +40,10 @@ final class SandboxPool {
   /// Starts a run in one of its job's sandboxes. Returns nothing if the run needs a single-use
   /// sandbox.
   Optional<RunningProgram> start(
-      SandboxedStart start, SandboxRequest request, String job, Optional<CommandWrapper> wrapper) {
+      BubblewrapStarter bubblewrapStarter,
+      SandboxRequest request,
+      String job,
+      Optional<CommandWrapper> wrapper) {
     if (!canShare(request)) {
       return Optional.empty();
     }
@@ -49,7 +52,7 @@ final class SandboxPool {
         .filter(member -> member.key().equals(key))
         .flatMap(member -> member.sandbox().start(request, wrapper).stream())
         .findFirst()
-        .or(() -> startInNew(start, request, wrapper, key));
+        .or(() -> startInNew(bubblewrapStarter, request, wrapper, key));
   }
 
   private static boolean canShare(SandboxRequest request) {
@@ -60,10 +63,13 @@ final class SandboxPool {
   }
 
   private Optional<RunningProgram> startInNew(
-      SandboxedStart start, SandboxRequest request, Optional<CommandWrapper> wrapper, Key key) {
+      BubblewrapStarter bubblewrapStarter,
+      SandboxRequest request,
+      Optional<CommandWrapper> wrapper,
+      Key key) {
     members.removeIf(member -> member.sandbox().hasEnded());
     try {
-      ReusableSandbox sandbox = ReusableSandbox.open(start, request);
+      ReusableSandbox sandbox = ReusableSandbox.open(bubblewrapStarter, request);
       try {
         return sandbox.start(request, wrapper);
       } finally {

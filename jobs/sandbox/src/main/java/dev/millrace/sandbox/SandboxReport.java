@@ -39,7 +39,7 @@ public record SandboxReport(SandboxLevel level, List<Property> properties) {
     }
 
     /// A missing property that does not prevent programs from running.
-    static Property unfair(String name, String detail, String remedy) {
+    static Property missingOptional(String name, String detail, String remedy) {
       return new Property(name, false, false, detail, remedy);
     }
   }

@@ -43,21 +43,21 @@ final class SandboxResources implements AutoCloseable {
   private final Path folder;
   private final Clock clock;
   private final MachineFacts facts;
-  private final GroupsFinder finder;
+  private final CgroupFinder finder;
   private final Scopes scopes;
-  private final Optional<ShownFiles> shown;
-  private final Optional<ScratchPlace> scratch;
-  private final Optional<EnvironmentPlace> environments;
-  private final Starter starter = new Starter();
+  private final Optional<ExposedFiles> shown;
+  private final Optional<ScratchLocation> scratch;
+  private final Optional<EnvironmentsDirectory> environments;
+  private final ProcessStarter starter = new ProcessStarter();
   private final LauncherPool launchers = new LauncherPool(starter);
-  private final Set<Attempt> attempts = ConcurrentHashMap.newKeySet();
+  private final Set<SupervisedProcess> supervisedProcesses = ConcurrentHashMap.newKeySet();
   private final AtomicLong names = new AtomicLong();
 
   @GuardedBy("this")
   private @Nullable WarmShells shells;
 
   @GuardedBy("this")
-  private @Nullable ControlGroups groups;
+  private @Nullable CgroupFactory cgroupFactory;
 
   @GuardedBy("this")
   private boolean hasHostTools;
@@ -73,13 +73,13 @@ final class SandboxResources implements AutoCloseable {
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     String name = groupsName(folder);
     this.scopes = new SystemdScopes(facts, starter, name);
-    this.finder = new GroupsFinder(facts, scopes, folder.resolve("groups"), name);
+    this.finder = new CgroupFinder(facts, scopes, folder.resolve("groups"), name);
     finder.removeRemains();
     this.shown = openShown();
     shown.ifPresent(RunFolder::removeAll);
-    this.scratch = shown.map(files -> new ScratchPlace(files, disk));
-    scratch.ifPresent(ScratchPlace::clear);
-    this.environments = shown.map(EnvironmentPlace::new);
+    this.scratch = shown.map(files -> new ScratchLocation(files, disk));
+    scratch.ifPresent(ScratchLocation::clear);
+    this.environments = shown.map(EnvironmentsDirectory::new);
     Optional<Architecture> architecture = architecture();
     if (architecture.isPresent()) {
       Files.write(filter(), SeccompFilter.bytes(architecture.get()));
@@ -112,9 +112,9 @@ final class SandboxResources implements AutoCloseable {
     return Text.hex(Arrays.copyOf(digest, TAG_BYTES));
   }
 
-  private Optional<ShownFiles> openShown() throws IOException {
+  private Optional<ExposedFiles> openShown() throws IOException {
     if (!facts.root()) {
-      return Optional.of(ShownFiles.open(folder.resolve("shown"), false));
+      return Optional.of(ExposedFiles.open(folder.resolve("shown"), false));
     }
     for (Path open : facts.publicFolders()) {
       try {
@@ -122,8 +122,8 @@ final class SandboxResources implements AutoCloseable {
           Files.createDirectories(open);
           Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxr-xr-x"));
         }
-        if (ShownFiles.othersMayEnter(open)) {
-          return Optional.of(ShownFiles.open(open.resolve(tag(folder)), true));
+        if (ExposedFiles.othersMayEnter(open)) {
+          return Optional.of(ExposedFiles.open(open.resolve(tag(folder)), true));
         }
       } catch (IOException e) {
         LOG.warn("event=shown-folder-unusable folder={} reason=\"{}\"", open, e.getMessage());
@@ -148,8 +148,8 @@ final class SandboxResources implements AutoCloseable {
   /// systemd.
   ///
   /// @throws MillraceException IO_ERROR
-  synchronized ControlGroups groups() {
-    ControlGroups made = groups;
+  synchronized CgroupFactory cgroupFactory() {
+    CgroupFactory made = cgroupFactory;
     if (made == null) {
       try {
         made = finder.open();
@@ -159,30 +159,30 @@ final class SandboxResources implements AutoCloseable {
             "sandbox folder " + folder + ": " + e.getMessage() + ": check the disk",
             e);
       }
-      groups = made;
+      cgroupFactory = made;
       LOG.info("event=control-groups folder={} groups=\"{}\"", folder, made.detail());
     }
     return made;
   }
 
   private synchronized void closeGroups() throws IOException {
-    if (groups != null) {
-      finder.close(groups);
+    if (cgroupFactory != null) {
+      finder.close(cgroupFactory);
     }
     scopes.close();
   }
 
-  Starter starter() {
+  ProcessStarter starter() {
     return starter;
   }
 
   /// The files that programs can see. Absent when root found no folder for them.
-  Optional<ShownFiles> shown() {
+  Optional<ExposedFiles> shown() {
     return shown;
   }
 
   /// The place of scratch, which is present whenever [#shown] is.
-  Optional<ScratchPlace> scratch() {
+  Optional<ScratchLocation> scratch() {
     return scratch;
   }
 
@@ -230,7 +230,7 @@ final class SandboxResources implements AutoCloseable {
     /// Creates the attempt and starts it.
     ///
     /// @param undo collects the steps that release what was created
-    T make(String name, ControlGroup group, Undo undo) throws IOException;
+    T make(String name, Cgroup cgroup, CleanupSteps cleanup) throws IOException;
   }
 
   /// Gives an attempt its name and its cgroup, and runs `preparation`. If that fails, everything is
@@ -238,12 +238,12 @@ final class SandboxResources implements AutoCloseable {
   ///
   /// @throws MillraceException IO_ERROR, and any error from `preparation`
   <T> T prepare(Preparation<T> preparation) {
-    Undo undo = new Undo();
-    return undo.orUndo(() -> {
+    CleanupSteps cleanup = new CleanupSteps();
+    return cleanup.orUndo(() -> {
       String name = "a" + names.incrementAndGet();
-      ControlGroup group = groups().make(name);
-      undo.add(group::remove);
-      return preparation.make(name, group, undo);
+      Cgroup cgroup = cgroupFactory().make(name);
+      cleanup.add(cgroup::remove);
+      return preparation.make(name, cgroup, cleanup);
     });
   }
 
@@ -251,7 +251,7 @@ final class SandboxResources implements AutoCloseable {
   synchronized WarmShells shells(Path shell) {
     WarmShells made = shells;
     if (made == null) {
-      int most = Math.max(1, Slots.ofThisProcess().usual() / 2);
+      int most = Math.max(1, Slots.ofThisProcess().defaultCount() / 2);
       made = new WarmShells(this, shell, most);
       shells = made;
     }
@@ -275,24 +275,24 @@ final class SandboxResources implements AutoCloseable {
   }
 
   /// Keeps watch over an attempt from now until it is closed.
-  Attempt watch(Attempt.Parts parts) {
-    Attempt attempt = Attempt.watch(parts, clock);
-    attempts.removeIf(Attempt::isClosed);
-    attempts.add(attempt);
-    return attempt;
+  SupervisedProcess watch(SupervisedProcess.Parts parts) {
+    SupervisedProcess supervised = SupervisedProcess.watch(parts, clock);
+    supervisedProcesses.removeIf(SupervisedProcess::isClosed);
+    supervisedProcesses.add(supervised);
+    return supervised;
   }
 
   /// Ends all attempts, and removes everything.
   @Override
   public void close() {
     closeShells();
-    attempts.forEach(Attempt::close);
+    supervisedProcesses.forEach(SupervisedProcess::close);
     launchers.close();
     starter.close();
     shown.ifPresent(RunFolder::removeAll);
-    scratch.ifPresent(ScratchPlace::clear);
-    boolean cleared = environments.map(EnvironmentPlace::clear).orElse(true);
-    shown.ifPresent(ShownFiles::close);
+    scratch.ifPresent(ScratchLocation::clear);
+    boolean cleared = environments.map(EnvironmentsDirectory::clear).orElse(true);
+    shown.ifPresent(ExposedFiles::close);
     try {
       closeGroups();
       Files.deleteIfExists(filter());

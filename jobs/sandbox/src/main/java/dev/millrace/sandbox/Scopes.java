@@ -5,25 +5,25 @@ import java.nio.file.Path;
 /// Asks systemd for scopes: cgroups that this process may subdivide.
 interface Scopes extends AutoCloseable {
   /// The result of a request.
-  sealed interface Answer {
+  sealed interface Response {
     /// The scope was granted.
     ///
     /// @param process the process in the scope: this one, or one that keeps the scope alive until
     ///   [Scopes#close]
     /// @param groups the text of that process's `/proc/PID/cgroup`
-    record Given(long process, String groups) implements Answer {}
+    record Granted(long process, String groups) implements Response {}
 
     /// The request was refused.
     ///
     /// @param why the reason, in a few words
-    record Refused(String why) implements Answer {}
+    record Refused(String why) implements Response {}
   }
 
   /// Asks for a scope.
   ///
   /// @param group the group of this process, in the kernel's tree
   /// @param folder the path of this group in the file system
-  Answer ask(Path group, Path folder);
+  Response requestScope(Path group, Path folder);
 
   /// Ends the processes that keep the scopes alive.
   @Override

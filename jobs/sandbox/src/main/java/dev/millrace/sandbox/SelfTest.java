@@ -79,9 +79,9 @@ final class SelfTest {
   private static final String LANDLOCK = "Landlock";
 
   private final SandboxResources resources;
-  private final ProgramStart start;
+  private final ProgramStarter start;
 
-  SelfTest(SandboxResources resources, ProgramStart start) {
+  SelfTest(SandboxResources resources, ProgramStarter start) {
     this.resources = resources;
     this.start = start;
   }
@@ -108,14 +108,14 @@ final class SelfTest {
       List<Property> found = new ArrayList<>(lacking);
       found.addAll(
           switch (start) {
-            case SandboxedStart bubblewrap -> isolation(bubblewrap, startMillis);
-            case LaunchedStart launched -> isolation(launched);
+            case BubblewrapStarter bubblewrap -> isolation(bubblewrap, startMillis);
+            case LandlockStarter launched -> isolation(launched);
           });
       found.add(memory());
       found.add(processes(startMillis));
       found.add(processor(burning));
       found.add(kill());
-      if (start instanceof SandboxedStart bubblewrap && new SandboxReport(found).complete()) {
+      if (start instanceof BubblewrapStarter bubblewrap && new SandboxReport(found).complete()) {
         found.add(reuse(bubblewrap));
       }
       return new SandboxReport(start.level(), found);
@@ -125,7 +125,8 @@ final class SelfTest {
     }
   }
 
-  private List<Property> isolation(SandboxedStart bubblewrap, long startMillis) throws IOException {
+  private List<Property> isolation(BubblewrapStarter bubblewrap, long startMillis)
+      throws IOException {
     List<Property> found = new ArrayList<>();
     found.add(bubblewrap("a sandbox takes " + startMillis + " ms"));
     found.add(
@@ -133,16 +134,16 @@ final class SelfTest {
             IsolationProperty.NAMESPACES.title(), "each one was requested by name and set up"));
     if (!bubblewrap.hasCgroups()) {
       found.add(
-          Property.unfair(
+          Property.missingOptional(
               EXACT_LIMITS,
               "this user has no cgroup, so limits are enforced by polling",
-              resources.groups().remedy()));
+              resources.cgroupFactory().remedy()));
     } else if (bubblewrap.level() != SandboxLevel.FULL) {
       found.add(
-          Property.unfair(
+          Property.missingOptional(
               EXACT_LIMITS,
               "bubblewrap is older than 0.8, so some limits are enforced by polling",
-              Remedies.NEWER_BUBBLEWRAP));
+              SandboxAdvice.NEWER_BUBBLEWRAP));
     }
     found.addAll(lookAround(start::start, "bwrap"));
     if (!hasSizedScratch()) {
@@ -151,14 +152,14 @@ final class SelfTest {
     return found;
   }
 
-  private List<Property> isolation(LaunchedStart launched) throws IOException {
+  private List<Property> isolation(LandlockStarter launched) throws IOException {
     List<Property> found = new ArrayList<>();
     if (launched.level() == SandboxLevel.NONE) {
       found.add(
-          Property.unfair(
+          Property.missingOptional(
               LANDLOCK,
               "the kernel doesn't offer it, so programs are not isolated",
-              Remedies.LANDLOCK));
+              SandboxAdvice.LANDLOCK));
     } else {
       found.add(Property.held(LANDLOCK, describeLandlock(launched.landlockAbi())));
       found.addAll(lookAround(start::start, ""));
@@ -177,7 +178,7 @@ final class SelfTest {
   }
 
   private boolean hasSizedScratch() {
-    return start instanceof SandboxedStart bubblewrap && bubblewrap.supports("--size");
+    return start instanceof BubblewrapStarter bubblewrap && bubblewrap.supports("--size");
   }
 
   private Property polledScratch() {
@@ -186,14 +187,18 @@ final class SelfTest {
     SandboxEnd end = run(LOOK, FILL_SCRATCH, "").end();
     return end instanceof SandboxEnd.OutOfScratch
         ? Property.held(title, tried)
-        : Property.missing(title, tried + ", and it ended with " + end, Remedies.untested(end));
+        : Property.missing(
+            title, tried + ", and it ended with " + end, SandboxAdvice.untested(end));
   }
 
   private Property refused(String why) {
-    return why.contains(ControlFiles.PROCESSES)
-        ? Property.missing(IsolationProperty.MEMORY.title(), why, resources.groups().remedy())
+    return why.contains(CgroupFiles.PROCESSES)
+        ? Property.missing(
+            IsolationProperty.MEMORY.title(), why, resources.cgroupFactory().remedy())
         : Property.missing(
-            IsolationProperty.NAMESPACES.title(), why, Remedies.namespaces(why, resources.facts()));
+            IsolationProperty.NAMESPACES.title(),
+            why,
+            SandboxAdvice.namespaces(why, resources.facts()));
   }
 
   private static Property bubblewrap(String detail) {
@@ -210,15 +215,16 @@ final class SelfTest {
 
   /// Tests a sandbox in which an earlier run has left files. If that fails, each run gets a sandbox
   /// of its own.
-  private Property reuse(SandboxedStart bubblewrap) {
+  private Property reuse(BubblewrapStarter bubblewrap) {
     String title = IsolationProperty.REUSE.title();
     if (!bubblewrap.supports("--perms")) {
-      return Property.unfair(title, "bubblewrap is older than 0.5", Remedies.NO_REUSE);
+      return Property.missingOptional(
+          title, "bubblewrap is older than 0.5", SandboxAdvice.NO_REUSE);
     }
     return CompletableFuture.supplyAsync(
             () -> reuseProblem(bubblewrap), Thread.ofPlatform().daemon()::start)
         .join()
-        .map(why -> Property.unfair(title, why, Remedies.NO_REUSE))
+        .map(why -> Property.missingOptional(title, why, SandboxAdvice.NO_REUSE))
         .orElse(
             new Property(
                 title,
@@ -228,12 +234,12 @@ final class SelfTest {
                 ""));
   }
 
-  private Optional<String> reuseProblem(SandboxedStart bubblewrap) {
-    Undo undo = new Undo();
+  private Optional<String> reuseProblem(BubblewrapStarter bubblewrap) {
+    CleanupSteps cleanup = new CleanupSteps();
     Function<SandboxRequest, RunningProgram> afterAnother =
         request -> {
           ReusableSandbox sandbox = ReusableSandbox.open(bubblewrap, request);
-          undo.add(sandbox::close);
+          cleanup.add(sandbox::close);
           sandbox.start(request(LOOK, LEAVE_FILES)).ifPresent(first -> finish(first, "unread\n"));
           return sandbox
               .start(request)
@@ -249,7 +255,7 @@ final class SelfTest {
     } catch (IOException | MillraceException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     } finally {
-      undo.run();
+      cleanup.run();
     }
   }
 
@@ -284,13 +290,13 @@ final class SelfTest {
               List.of(),
               Optional.empty());
       Outcome outcome = finish(starter.apply(request), known);
-      Probe probe = Probe.parse(outcome.output());
+      SelfTestOutput testOutput = SelfTestOutput.parse(outcome.output());
       for (IsolationProperty trait : IsolationProperty.values()) {
         if (trait == IsolationProperty.ENVIRONMENT) {
-          found.add(probe.environment(outcome.end()));
+          found.add(testOutput.environment(outcome.end()));
         } else if (!trait.key().isEmpty()
             && (trait != IsolationProperty.SCRATCH || hasSizedScratch())) {
-          found.add(probe.property(trait, outcome.end()));
+          found.add(testOutput.property(trait, outcome.end()));
         }
       }
       return found;
@@ -305,7 +311,7 @@ final class SelfTest {
   /// only inside a namespace, so `look-restricted.sh` is used without namespaces.
   private List<String> lookCommand() {
     String functions = StartScript.resource("probe.sh");
-    if (!(start instanceof SandboxedStart bubblewrap)) {
+    if (!(start instanceof BubblewrapStarter bubblewrap)) {
       return List.of("sh", "-c", functions + StartScript.resource("look-restricted.sh"));
     }
     return Stream.concat(
@@ -334,7 +340,7 @@ final class SelfTest {
 
   /// @param startMillis the time that it takes to set up a sandbox now
   private Property processes(long startMillis) {
-    boolean polled = !resources.groups().controllers().contains(Controller.PIDS);
+    boolean polled = !resources.cgroupFactory().controllers().contains(Controller.PIDS);
     SandboxLimits limits =
         new SandboxLimits(
             64 * ByteUnits.MIB,
@@ -343,7 +349,7 @@ final class SelfTest {
             ByteUnits.MIB,
             polled ? HANG_MILLIS : FORK_MILLIS + FORK_STARTS * startMillis);
     Outcome outcome = run(limits, FORK + "; wait", "");
-    int spare = start.level().hasNamespaces() ? 0 : ControlGroups.OWN_PROCESSES;
+    int spare = start.level().hasNamespaces() ? 0 : CgroupFactory.OWN_PROCESSES;
     long forked = outcome.output().lines().filter("forked"::equals).count();
     String tried = "start " + FORKS + " processes where " + MAX_PROCESSES + " are allowed";
     return outcome.end() instanceof SandboxEnd.OutOfProcesses
@@ -358,7 +364,8 @@ final class SelfTest {
 
   private Property processor(RunningProgram burning) {
     SandboxEnd end = burning.await();
-    long throttled = burning instanceof Attempt attempt ? attempt.throttledPeriods() : 0;
+    long throttled =
+        burning instanceof SupervisedProcess supervised ? supervised.throttledPeriods() : 0;
     String tried = "keep two processors busy where 3 % of one are allowed";
     return throttled > 0
         ? Property.held(
@@ -373,35 +380,35 @@ final class SelfTest {
 
   private Property groupsLack(
       IsolationProperty trait, Controller controller, String detail, SandboxEnd end) {
-    ControlGroups groups = resources.groups();
-    if (controller != Controller.CPU || groups.controllers().contains(controller)) {
-      return Property.missing(trait.title(), detail, Remedies.untested(end));
+    CgroupFactory cgroupFactory = resources.cgroupFactory();
+    if (controller != Controller.CPU || cgroupFactory.controllers().contains(controller)) {
+      return Property.missing(trait.title(), detail, SandboxAdvice.untested(end));
     }
     String lacking =
         "no controller '"
             + controller.kernelName()
-            + (groups instanceof NoGroups ? "': " : "' for ")
-            + groups.detail();
-    return Property.unfair(trait.title(), lacking, groups.remedy());
+            + (cgroupFactory instanceof NoCgroups ? "': " : "' for ")
+            + cgroupFactory.detail();
+    return Property.missingOptional(trait.title(), lacking, cgroupFactory.remedy());
   }
 
   /// Kills a program whose children began their own sessions, and then looks for these children.
   private Property kill() throws IOException {
     String title = IsolationProperty.KILL.title();
-    try (Attempt attempt = start.start(request(KILL, HIDE))) {
-      byte[] ready = attempt.stdout().readNBytes("ready\n".length());
-      Set<ProcessHandle> processes = attempt.processes();
-      attempt.kill();
-      SandboxEnd end = attempt.await();
+    try (SupervisedProcess supervised = start.start(request(KILL, HIDE))) {
+      byte[] ready = supervised.stdout().readNBytes("ready\n".length());
+      Set<ProcessHandle> processes = supervised.processes();
+      supervised.kill();
+      SandboxEnd end = supervised.await();
       if (ready.length == 0) {
         return Property.missing(
-            title, "the test could not be done: " + end, Remedies.untested(end));
+            title, "the test could not be done: " + end, SandboxAdvice.untested(end));
       }
       long left = processes.stream().filter(process -> !isGone(process)).count();
       String tried = "survive the kill in their own sessions: " + processes.size() + " processes";
       return left == 0
           ? Property.held(title, tried)
-          : Property.missing(title, tried + ", and " + left + " did", Remedies.REPORT);
+          : Property.missing(title, tried + ", and " + left + " did", SandboxAdvice.REPORT);
     }
   }
 

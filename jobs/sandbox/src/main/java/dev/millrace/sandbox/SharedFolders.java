@@ -65,7 +65,7 @@ public final class SharedFolders {
           return Optional.of("would expose Millrace's files in " + own);
         }
       }
-      return root && !ShownFiles.othersMayEnter(real)
+      return root && !ExposedFiles.othersMayEnter(real)
           ? Optional.of("is not accessible to all users, and programs run as an unprivileged user")
           : Optional.empty();
     } catch (IOException e) {

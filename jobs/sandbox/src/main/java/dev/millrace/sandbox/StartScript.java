@@ -184,9 +184,9 @@ final class StartScript {
     return words;
   }
 
-  /// The command that joins `group` and then executes `command`, without a sandbox.
-  static List<String> plain(Path shell, ControlGroup group, List<String> command) {
-    List<String> words = begin(shell, JOIN + BECOME, "program", group.joins());
+  /// The command that joins `cgroup` and then executes `command`, without a sandbox.
+  static List<String> plain(Path shell, Cgroup cgroup, List<String> command) {
+    List<String> words = begin(shell, JOIN + BECOME, "program", cgroup.joins());
     words.addAll(command);
     return words;
   }

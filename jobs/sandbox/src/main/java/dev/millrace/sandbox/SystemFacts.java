@@ -66,7 +66,7 @@ final class SystemFacts implements MachineFacts {
 
   @Override
   public String groups(long process) {
-    return ControlFiles.read(Path.of("/proc/" + process + "/cgroup"));
+    return CgroupFiles.read(Path.of("/proc/" + process + "/cgroup"));
   }
 
   private static String text(Path file) {

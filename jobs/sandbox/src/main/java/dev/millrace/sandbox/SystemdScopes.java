@@ -25,33 +25,33 @@ final class SystemdScopes implements Scopes {
   private static final Path ROOT = Path.of("/");
 
   /// How long systemd has to respond to a request.
-  private static final long ANSWER_SECONDS = 20;
+  private static final long RESPONSE_SECONDS = 20;
 
   private static final int MAX_POLLS = 2_000;
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final MachineFacts facts;
-  private final Starter starter;
+  private final ProcessStarter starter;
   private final String name;
   private final Deque<Process> holders = new ArrayDeque<>();
 
   /// @param name the prefix of the scopes' names
-  SystemdScopes(MachineFacts facts, Starter starter, String name) {
+  SystemdScopes(MachineFacts facts, ProcessStarter starter, String name) {
     this.facts = facts;
     this.starter = starter;
     this.name = name;
   }
 
   @Override
-  public Answer ask(Path group, Path folder) {
+  public Response requestScope(Path group, Path folder) {
     ScopePlan plan = ScopePlan.of(facts.user(), group);
     if (plan == ScopePlan.NONE) {
-      return new Answer.Refused("it belongs to a service whose unit has no Delegate=yes");
+      return new Response.Refused("it belongs to a service whose unit has no Delegate=yes");
     }
     Optional<Path> busctl = facts.tool("busctl");
     Optional<Path> shell = facts.tool("sh");
     if (busctl.isEmpty() || shell.isEmpty()) {
-      return new Answer.Refused(
+      return new Response.Refused(
           "busctl is not installed, and it is needed to ask systemd for another group");
     }
     long process = plan == ScopePlan.USER_MOVED ? facts.process() : hold(shell.get());
@@ -63,20 +63,20 @@ final class SystemdScopes implements Scopes {
             unit,
             process,
             group,
-            file -> ControlFiles.read(folder.resolve(file)));
+            file -> CgroupFiles.read(folder.resolve(file)));
     String complaint = run(words, plan.ofUser() ? busEnvironment() : Map.of());
     if (!complaint.isEmpty()) {
-      return new Answer.Refused("systemd gave no other group: " + complaint);
+      return new Response.Refused("systemd gave no other group: " + complaint);
     }
     for (int i = 0; i < MAX_POLLS; i++) {
       String groups = facts.groups(process);
       if (groups.contains("/" + unit)) {
         LOG.info("event=scope-given unit={} plan={}", unit, plan);
-        return new Answer.Given(process, groups);
+        return new Response.Granted(process, groups);
       }
       LockSupport.parkNanos(LOOK_NANOS);
     }
-    return new Answer.Refused("systemd promised the group " + unit + ", but did not create it");
+    return new Response.Refused("systemd promised the group " + unit + ", but did not create it");
   }
 
   /// Starts a process that reads a pipe from this process, so it ends when this process ends.
@@ -103,9 +103,9 @@ final class SystemdScopes implements Scopes {
     try {
       Process process = starter.start(words, environment, ROOT);
       process.getOutputStream().close();
-      if (!process.waitFor(ANSWER_SECONDS, TimeUnit.SECONDS)) {
+      if (!process.waitFor(RESPONSE_SECONDS, TimeUnit.SECONDS)) {
         process.destroyForcibly();
-        return "no answer in " + ANSWER_SECONDS + " s";
+        return "no answer in " + RESPONSE_SECONDS + " s";
       }
       String said = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
       String line = Text.printable(said.strip().lines().findFirst().orElse(""));

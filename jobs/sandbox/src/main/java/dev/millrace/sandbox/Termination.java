@@ -47,7 +47,7 @@ final class Termination {
   /// Sends SIGSTOP until no new process appears, because a process can fork before it stops.
   static void stopAll(Supplier<List<ProcessStat>> members) {
     Set<Long> signalled = new HashSet<>();
-    ControlFiles.settle(() -> {
+    CgroupFiles.awaitCondition(() -> {
       boolean settled = true;
       for (ProcessStat member : members.get()) {
         boolean fresh = signalled.add(member.id());

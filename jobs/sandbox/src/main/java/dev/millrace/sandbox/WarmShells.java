@@ -45,12 +45,12 @@ final class WarmShells implements AutoCloseable {
 
   /// A shell that waits for its orders, or will wait in a moment. Used once.
   ///
-  /// @param undo ends the shell, and releases everything that belongs to it
-  record Shell(Process process, ControlGroup group, StartScript.Files files, Undo undo) {
+  /// @param cleanup ends the shell, and releases everything that belongs to it
+  record Shell(Process process, Cgroup cgroup, StartScript.Files files, CleanupSteps cleanup) {
     /// Makes the shell execute `command` with the limits of `request`.
     void go(SandboxRequest request, byte[] options, List<Path> inputs, List<String> command)
         throws IOException {
-      group.limit(request.limits());
+      cgroup.limit(request.limits());
       Files.write(files.options(), options);
       Files.writeString(files.orders(), StartScript.orders(files, request, inputs, command));
       process.getOutputStream().write(StartScript.GO.getBytes(StandardCharsets.US_ASCII));
@@ -72,29 +72,29 @@ final class WarmShells implements AutoCloseable {
   private synchronized @Nullable Shell poll() {
     Shell shell = ready.poll();
     while (shell != null && !shell.process().isAlive()) {
-      shell.undo().run(); // someone killed it
+      shell.cleanup().run(); // someone killed it
       shell = ready.poll();
     }
     return shell;
   }
 
   private Shell make() {
-    return resources.prepare((name, group, undo) -> {
+    return resources.prepare((name, cgroup, cleanup) -> {
       StartScript.Files files =
           new StartScript.Files(
               resources.ofAttempt(name, ".sh"),
               resources.ofAttempt(name, ".status"),
               resources.ofAttempt(name, ".options"),
               resources.filter());
-      undo.remove(files.orders());
-      undo.remove(files.status());
-      undo.remove(files.options());
+      cleanup.remove(files.orders());
+      cleanup.remove(files.status());
+      cleanup.remove(files.options());
       Process process =
           resources
               .starter()
-              .start(StartScript.waiting(shell, group.joins(), files.orders()), Map.of(), ROOT);
-      undo.add(() -> end(process));
-      return new Shell(process, group, files, undo);
+              .start(StartScript.waiting(shell, cgroup.joins(), files.orders()), Map.of(), ROOT);
+      cleanup.add(() -> end(process));
+      return new Shell(process, cgroup, files, cleanup);
     });
   }
 
@@ -150,7 +150,7 @@ final class WarmShells implements AutoCloseable {
     closed = true;
     // Wait for the background thread, so that no shell is started after closing.
     Waits.uninterrupted(this::awaitFilled);
-    ready.forEach(shell -> shell.undo().run());
+    ready.forEach(shell -> shell.cleanup().run());
     ready.clear();
   }
 }

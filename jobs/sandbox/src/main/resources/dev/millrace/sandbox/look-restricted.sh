@@ -34,6 +34,6 @@ fails system-calls 'change the mode of a file' test -x probe
 fails system-calls 'create a user namespace' unshare --user true
 fails system-calls 'change the limits of a process outside' prlimit --pid "$process" --core=0
 
-unset TZ GIT_CONFIG_NOSYSTEM JAVA_TOOL_OPTIONS # LaunchedStart sets these
+unset TZ GIT_CONFIG_NOSYSTEM JAVA_TOOL_OPTIONS # LandlockStarter sets these
 env | sed 's/^/variable /'
 echo end

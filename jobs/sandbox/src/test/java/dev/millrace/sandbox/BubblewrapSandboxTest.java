@@ -259,7 +259,7 @@ final class BubblewrapSandboxTest {
       assertThat(running.stdout().readNBytes(5)).asString().isEqualTo("1000\n");
       SystemFacts machine = new SystemFacts();
       int user = machine.root() ? RunAs.OUTSIDE : machine.user();
-      for (ProcessHandle process : ((Attempt) running).processes()) {
+      for (ProcessHandle process : ((SupervisedProcess) running).processes()) {
         assertThat(Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")))
             .contains("Uid:" + ("\t" + user).repeat(4))
             .contains("NoNewPrivs:\t1");

@@ -65,32 +65,32 @@ final class CgroupsV2Test {
 
   /// A fake systemd, which counts the requests.
   private static final class Answers implements Scopes {
-    private final Answer answer;
+    private final Response response;
     private int asked;
 
-    Answers(Answer answer) {
-      this.answer = answer;
+    Answers(Response response) {
+      this.response = response;
     }
 
     @Override
-    public Answer ask(Path group, Path folder) {
+    public Response requestScope(Path group, Path folder) {
       asked++;
-      return answer;
+      return response;
     }
 
     @Override
     public void close() {}
   }
 
-  private Answers scopes = new Answers(new Scopes.Answer.Refused("no such luck"));
+  private Answers scopes = new Answers(new Scopes.Response.Refused("no such luck"));
 
-  private ControlGroups open(Facts facts) throws IOException {
-    return new GroupsFinder(facts, scopes, temp.resolve("noted"), NAME).open();
+  private CgroupFactory open(Facts facts) throws IOException {
+    return new CgroupFinder(facts, scopes, temp.resolve("noted"), NAME).open();
   }
 
   /// The folder of an attempt, with the files that the kernel would create in it.
-  private ControlGroup attempt(ControlGroups groups) throws IOException {
-    ControlGroup group = groups.make("a1");
+  private Cgroup attempt(CgroupFactory cgroupFactory) throws IOException {
+    Cgroup cgroup = cgroupFactory.make("a1");
     for (String file :
         List.of(
             "memory.max",
@@ -104,7 +104,7 @@ final class CgroupsV2Test {
             "cgroup.procs")) {
       write(attempt().resolve(file), "");
     }
-    return group;
+    return cgroup;
   }
 
   private Path attempt() {
@@ -113,9 +113,9 @@ final class CgroupsV2Test {
 
   @Test
   void aGroupOfOursAloneIsDividedBetweenThisProcessAndAttempts() throws IOException {
-    ControlGroups groups = open(facts());
-    assertThat(groups.detail()).isEqualTo("control groups version 2");
-    assertThat(groups.controllers()).containsExactlyInAnyOrder(Controller.values());
+    CgroupFactory cgroupFactory = open(facts());
+    assertThat(cgroupFactory.detail()).isEqualTo("control groups version 2");
+    assertThat(cgroupFactory.controllers()).containsExactlyInAnyOrder(Controller.values());
     assertThat(read(own.resolve("supervisor/cgroup.procs"))).isEqualTo(Long.toString(SELF));
     assertThat(read(own.resolve("cgroup.subtree_control"))).isEqualTo("+memory +pids +cpu");
     assertThat(read(own.resolve(NAME).resolve("cgroup.subtree_control")))
@@ -133,45 +133,45 @@ final class CgroupsV2Test {
 
   @Test
   void limitsAreWrittenAsTheKernelReadsThem() throws IOException {
-    ControlGroup group = attempt(open(facts()));
-    group.limit(new SandboxLimits(1 << 30, 64, 1.5, 1 << 20, 1000));
+    Cgroup cgroup = attempt(open(facts()));
+    cgroup.limit(new SandboxLimits(1 << 30, 64, 1.5, 1 << 20, 1000));
     assertThat(read(attempt().resolve("memory.max"))).isEqualTo("1073741824");
     assertThat(read(attempt().resolve("memory.swap.max"))).isEqualTo("0");
     assertThat(read(attempt().resolve("memory.oom.group"))).isEqualTo("1");
     assertThat(read(attempt().resolve("pids.max"))).isEqualTo("66");
     assertThat(read(attempt().resolve("cpu.max"))).isEqualTo("150000 100000");
-    assertThat(group.joins()).containsExactly(attempt().resolve("cgroup.procs"));
+    assertThat(cgroup.joins()).containsExactly(attempt().resolve("cgroup.procs"));
   }
 
   @Test
   void whatTheKernelCountsIsRead() throws IOException {
-    ControlGroup group = attempt(open(facts()));
+    Cgroup cgroup = attempt(open(facts()));
     write(
         attempt().resolve("cpu.stat"),
         "usage_usec 1234\nuser_usec 1\nnr_periods 9\nnr_throttled 3\n");
     write(attempt().resolve("memory.peak"), "4096\n");
     write(attempt().resolve("memory.events"), "low 0\noom 1\noom_kill 0\noom_group_kill 0\n");
-    assertThat(group.cpuNanos()).isEqualTo(1_234_000);
-    assertThat(group.throttledPeriods()).isEqualTo(3);
-    assertThat(group.memoryPeakBytes()).isEqualTo(4096);
-    assertThat(group.ranOutOfMemory()).isFalse();
+    assertThat(cgroup.cpuNanos()).isEqualTo(1_234_000);
+    assertThat(cgroup.throttledPeriods()).isEqualTo(3);
+    assertThat(cgroup.memoryPeakBytes()).isEqualTo(4096);
+    assertThat(cgroup.ranOutOfMemory()).isFalse();
     write(attempt().resolve("memory.events"), "low 0\noom 1\noom_kill 2\n");
-    assertThat(group.ranOutOfMemory()).isTrue();
-    assertThat(group.empty()).isTrue();
+    assertThat(cgroup.ranOutOfMemory()).isTrue();
+    assertThat(cgroup.empty()).isTrue();
     write(attempt().resolve("cgroup.procs"), "4194305\n");
-    assertThat(group.empty()).isFalse();
+    assertThat(cgroup.empty()).isFalse();
   }
 
   @Test
   void aGroupIsFrozenAndKilledAsAWhole() throws IOException {
-    ControlGroup group = attempt(open(facts()));
+    Cgroup cgroup = attempt(open(facts()));
     write(attempt().resolve("cgroup.events"), "populated 1\nfrozen 1\n");
-    group.freeze(true);
+    cgroup.freeze(true);
     assertThat(read(attempt().resolve("cgroup.freeze"))).isEqualTo("1");
     write(attempt().resolve("cgroup.events"), "populated 1\nfrozen 0\n");
-    group.freeze(false);
+    cgroup.freeze(false);
     assertThat(read(attempt().resolve("cgroup.freeze"))).isEqualTo("0");
-    group.killAll();
+    cgroup.killAll();
     assertThat(read(attempt().resolve("cgroup.kill"))).isEqualTo("1");
   }
 
@@ -179,20 +179,20 @@ final class CgroupsV2Test {
   void aProcessThatSitsInTheLeafAlreadyTakesTheGroupAbove() throws IOException {
     write(own.resolve("cgroup.procs"), "");
     write(own.resolve("supervisor/cgroup.procs"), SELF + "\n1\n");
-    ControlGroups groups = open(facts().groups("0::/app.slice/run-1.scope/supervisor\n"));
-    assertThat(groups.controllers()).contains(Controller.MEMORY);
-    assertThat(groups.make("a1").joins()).containsExactly(attempt().resolve("cgroup.procs"));
+    CgroupFactory cgroupFactory = open(facts().groups("0::/app.slice/run-1.scope/supervisor\n"));
+    assertThat(cgroupFactory.controllers()).contains(Controller.MEMORY);
+    assertThat(cgroupFactory.make("a1").joins()).containsExactly(attempt().resolve("cgroup.procs"));
     assertThat(read(own.resolve("supervisor/cgroup.procs"))).isEqualTo(SELF + "\n1\n");
   }
 
   @Test
   void aGroupWithOthersInItIsNotTouchedUnderSystemd() throws IOException {
     write(own.resolve("cgroup.procs"), SELF + "\n1\n");
-    ControlGroups groups = open(facts());
-    assertThat(groups.controllers()).isEmpty();
-    assertThat(groups.detail())
+    CgroupFactory cgroupFactory = open(facts());
+    assertThat(cgroupFactory.controllers()).isEmpty();
+    assertThat(cgroupFactory.detail())
         .isEqualTo("the cgroup " + own + " belongs to systemd and was not delegated; no such luck");
-    assertThat(groups.remedy()).contains("Delegate=yes");
+    assertThat(cgroupFactory.remedy()).contains("Delegate=yes");
     assertThat(read(own.resolve("supervisor/cgroup.procs"))).isEmpty();
     assertThat(temp.resolve("noted")).doesNotExist();
   }
@@ -205,12 +205,14 @@ final class CgroupsV2Test {
     folder(scope.resolve("supervisor"), "");
     folder(scope.resolve(NAME), "memory pids");
     write(scope.resolve("cgroup.procs"), "77\n");
-    scopes = new Answers(new Scopes.Answer.Given(77, "0::/system.slice/millrace-1.scope\n"));
-    ControlGroups groups = open(facts());
-    assertThat(groups.controllers()).contains(Controller.MEMORY).doesNotContain(Controller.CPU);
+    scopes = new Answers(new Scopes.Response.Granted(77, "0::/system.slice/millrace-1.scope\n"));
+    CgroupFactory cgroupFactory = open(facts());
+    assertThat(cgroupFactory.controllers())
+        .contains(Controller.MEMORY)
+        .doesNotContain(Controller.CPU);
     assertThat(read(scope.resolve("supervisor/cgroup.procs"))).isEqualTo("77");
     assertThat(read(scope.resolve("cgroup.subtree_control"))).isEqualTo("+memory +pids");
-    assertThat(groups.make("a1").joins())
+    assertThat(cgroupFactory.make("a1").joins())
         .containsExactly(scope.resolve(NAME).resolve("a1/cgroup.procs"));
     assertThat(read(own.resolve("cgroup.subtree_control"))).isEmpty();
     assertThat(read(own.resolve("supervisor/cgroup.procs"))).isEmpty();
@@ -242,8 +244,8 @@ final class CgroupsV2Test {
     folder(tree, "cpu memory pids");
     Files.delete(tree.resolve("cgroup.type"));
     write(tree.resolve("cgroup.procs"), SELF + "\n1\n2\n");
-    ControlGroups groups = open(facts().groups("0::/\n").systemd(false));
-    assertThat(groups.controllers()).contains(Controller.MEMORY);
+    CgroupFactory cgroupFactory = open(facts().groups("0::/\n").systemd(false));
+    assertThat(cgroupFactory.controllers()).contains(Controller.MEMORY);
     assertThat(tree.resolve("supervisor")).doesNotExist();
   }
 
@@ -254,18 +256,18 @@ final class CgroupsV2Test {
         .isEqualTo(
             Set.of(Controller.MEMORY, Controller.PIDS, Controller.CPUACCT, Controller.FREEZER));
     write(own.resolve("cgroup.controllers"), "\n");
-    ControlGroups none = open(facts());
+    CgroupFactory none = open(facts());
     assertThat(none.controllers()).isEmpty();
     assertThat(none.detail()).isEqualTo("the cgroup " + own + " has no controllers; no such luck");
   }
 
   @Test
   void withoutAnyTreeNothingIsLimited() throws IOException {
-    ControlGroups none = open(facts().mounts(""));
+    CgroupFactory none = open(facts().mounts(""));
     assertThat(none.detail()).isEqualTo("no cgroups are mounted");
-    ControlGroup group = none.make("a1");
-    group.limit(Sandboxes.LIMITS);
-    assertThat(group.joins()).isEmpty();
-    assertThat(group.remove()).isTrue();
+    Cgroup cgroup = none.make("a1");
+    cgroup.limit(Sandboxes.LIMITS);
+    assertThat(cgroup.joins()).isEmpty();
+    assertThat(cgroup.remove()).isTrue();
   }
 }

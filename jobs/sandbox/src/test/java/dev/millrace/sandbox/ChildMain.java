@@ -84,7 +84,7 @@ final class ChildMain {
       running.pause();
     }
     System.out.println(
-        ((Attempt) running)
+        ((SupervisedProcess) running)
             .processes().stream()
                 .map(process -> Long.toString(process.pid()))
                 .collect(Collectors.joining(" ")));

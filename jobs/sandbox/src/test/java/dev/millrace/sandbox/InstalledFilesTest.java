@@ -40,8 +40,8 @@ final class InstalledFilesTest {
     }
     file("etc/java-17/store", "rw-r-----");
     Files.createSymbolicLink(root.resolve("etc/R/link"), Path.of("../pip.conf"));
-    assertThat(new InstalledFiles(root, Clock.system()).shown())
-        .extracting(shown -> shown.options().getFirst() + " " + shown.inside())
+    assertThat(new InstalledFiles(root, Clock.system()).exposedPaths())
+        .extracting(exposed -> exposed.options().getFirst() + " " + exposed.inside())
         .containsExactly(
             "--ro-bind-try /etc/R/Renviron",
             "--symlink /etc/R/link",
@@ -53,9 +53,11 @@ final class InstalledFilesTest {
   void aProgramThatIsInstalledLaterNeedsNoRestart() throws IOException {
     SettableClock clock = new SettableClock(0);
     InstalledFiles files = new InstalledFiles(root, clock);
-    assertThat(files.shown()).isEmpty();
+    assertThat(files.exposedPaths()).isEmpty();
     file("etc/R/Renviron", "rw-r--r--");
     clock.advanceMillis(5000);
-    assertThat(files.shown()).extracting(InstalledFiles.Shown::inside).containsExactly("/etc/R");
+    assertThat(files.exposedPaths())
+        .extracting(InstalledFiles.ExposedPath::inside)
+        .containsExactly("/etc/R");
   }
 }

@@ -75,7 +75,7 @@ final class LeftoversTest {
       }
       Set<Path> own = groups(folder);
       assertThat(own).isNotEmpty();
-      int warm = Math.max(1, Slots.ofThisProcess().usual() / 2);
+      int warm = Math.max(1, Slots.ofThisProcess().defaultCount() / 2);
       for (Path group : own) {
         try (Stream<Path> attempts = Files.list(group).filter(Files::isDirectory)) {
           assertThat(attempts).hasSizeLessThanOrEqualTo(warm + 1); // waiting, and being made
@@ -103,7 +103,7 @@ final class LeftoversTest {
             Optional.empty());
     try (RunningProgram running = sandbox.start(request)) {
       running.stdout().read();
-      Set<ProcessHandle> processes = ((Attempt) running).processes();
+      Set<ProcessHandle> processes = ((SupervisedProcess) running).processes();
       if (random.nextInt(4) == 0) {
         running.pause();
       }

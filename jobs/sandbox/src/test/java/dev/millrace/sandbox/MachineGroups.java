@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /// root.
 final class MachineGroups implements AutoCloseable {
   private final SystemFacts real = new SystemFacts();
-  private final GroupMounts mounts = GroupMounts.parse(real.mounts(), real.groups());
+  private final CgroupMounts mounts = CgroupMounts.parse(real.mounts(), real.groups());
   private final List<Path> made = new ArrayList<>();
 
   int version() {
@@ -39,7 +39,7 @@ final class MachineGroups implements AutoCloseable {
   /// @return the words that start a command where it can use them
   List<String> giveTo(int user) throws IOException {
     if (version() == 1) {
-      for (Path tree : mounts.v1().values().stream().map(GroupMounts.Place::mount).toList()) {
+      for (Path tree : mounts.v1().values().stream().map(CgroupMounts.Place::mount).toList()) {
         Path group = tree.resolve("millrace");
         if (!made.contains(group)) {
           made.add(Files.createDirectory(group));

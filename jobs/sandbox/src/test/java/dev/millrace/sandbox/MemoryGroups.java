@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// Control groups whose accounts are in memory. The test does the kernel's part: it adds processes
 /// to a group, and says what they use. This needs no rights. Thread-safe.
-final class MemoryGroups implements ControlGroups {
+final class MemoryGroups implements CgroupFactory {
   private final Map<String, Group> groups = new ConcurrentHashMap<>();
 
   @Override
@@ -52,7 +52,7 @@ final class MemoryGroups implements ControlGroups {
 
   /// A freeze stops its accounts, but not its processes. As with the kernel's version 1, a process
   /// that is killed while it is frozen dies only when it is thawed.
-  final class Group implements ControlGroup {
+  final class Group implements Cgroup {
     private final String name;
 
     @GuardedBy("this")

@@ -16,7 +16,7 @@ final class SystemdScopesTest {
   private static final String SERVICE = "/system.slice/x.service";
 
   @TempDir Path temp;
-  private final Starter starter = new Starter();
+  private final ProcessStarter starter = new ProcessStarter();
 
   @AfterEach
   void close() {
@@ -34,8 +34,8 @@ final class SystemdScopesTest {
     return new SystemdScopes(facts, starter, "millrace-x");
   }
 
-  private static Scopes.Answer ask(SystemdScopes scopes, String group) {
-    return scopes.ask(Path.of(group), Path.of("/nonexistent"));
+  private static Scopes.Response ask(SystemdScopes scopes, String group) {
+    return scopes.requestScope(Path.of(group), Path.of("/nonexistent"));
   }
 
   @Test
@@ -45,9 +45,9 @@ final class SystemdScopesTest {
     Facts facts = new Facts().with("busctl", busctl).user(0).groups("0::/y/millrace-x-PID.scope\n");
     long held;
     try (SystemdScopes scopes = scopes(facts)) {
-      Scopes.Answer.Given given = (Scopes.Answer.Given) ask(scopes, SERVICE);
-      held = given.process();
-      assertThat(given.groups()).isEqualTo("0::/y/millrace-x-" + held + ".scope\n");
+      Scopes.Response.Granted granted = (Scopes.Response.Granted) ask(scopes, SERVICE);
+      held = granted.process();
+      assertThat(granted.groups()).isEqualTo("0::/y/millrace-x-" + held + ".scope\n");
       assertThat(held).isNotEqualTo(ProcessHandle.current().pid());
       assertThat(Files.readString(asked))
           .contains("--system", " millrace-x-" + held + ".scope fail ", " PIDs au 1 " + held + " ");
@@ -67,9 +67,9 @@ final class SystemdScopesTest {
             .environment("XDG_RUNTIME_DIR", null)
             .groups("0::/y/millrace-x-PID.scope\n");
     try (SystemdScopes scopes = scopes(facts)) {
-      Scopes.Answer.Given given =
-          (Scopes.Answer.Given) ask(scopes, "/user.slice/user-1234.slice/session-1.scope");
-      assertThat(given.process()).isEqualTo(ProcessHandle.current().pid());
+      Scopes.Response.Granted granted =
+          (Scopes.Response.Granted) ask(scopes, "/user.slice/user-1234.slice/session-1.scope");
+      assertThat(granted.process()).isEqualTo(ProcessHandle.current().pid());
       assertThat(Files.readString(asked)).startsWith("/run/user/1234 --user ");
     }
   }
@@ -79,18 +79,19 @@ final class SystemdScopesTest {
     Facts facts = new Facts().with("busctl", busctl("echo 'Access denied' >&2; exit 1")).user(0);
     try (SystemdScopes scopes = scopes(facts)) {
       assertThat(ask(scopes, SERVICE))
-          .isEqualTo(new Scopes.Answer.Refused("systemd gave no other group: Access denied"));
+          .isEqualTo(new Scopes.Response.Refused("systemd gave no other group: Access denied"));
     }
     try (SystemdScopes scopes = scopes(facts.without("busctl"))) {
       assertThat(ask(scopes, SERVICE))
           .isEqualTo(
-              new Scopes.Answer.Refused(
+              new Scopes.Response.Refused(
                   "busctl is not installed, and it is needed to ask systemd for another group"));
     }
     try (SystemdScopes scopes = scopes(facts.user(1234))) {
       assertThat(ask(scopes, SERVICE))
           .isEqualTo(
-              new Scopes.Answer.Refused("it belongs to a service whose unit has no Delegate=yes"));
+              new Scopes.Response.Refused(
+                  "it belongs to a service whose unit has no Delegate=yes"));
     }
   }
 }

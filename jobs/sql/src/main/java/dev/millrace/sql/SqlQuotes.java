@@ -14,7 +14,7 @@ public final class SqlQuotes {
   private SqlQuotes() {}
 
   /// Returns a SQL expression that stops the query with a question for the user.
-  public static String ask(String question) {
+  public static String raiseQuestion(String question) {
     return "error(" + string(QUESTION + question) + ")";
   }
 

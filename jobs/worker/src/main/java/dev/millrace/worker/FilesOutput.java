@@ -15,7 +15,7 @@ import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.TaskFile;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.WriteOrder;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.catalog.CatalogCommand.PublishFiles;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.program.FileNames;
@@ -45,18 +45,18 @@ final class FilesOutput extends TaskOutput {
       end -> Thread.ofVirtual().name("millrace-file-end").start(end);
 
   /// A file that is being written or finished.
-  private record Begun(String name, VersionId version, ContentWriter writer) {}
+  private record OpenFile(String name, VersionId version, ContentWriter writer) {}
 
-  private record Ending(Begun file, CompletableFuture<Written> written) {}
+  private record FinishingFile(OpenFile file, CompletableFuture<Written> written) {}
 
   private final TaskData data;
   private final TaskOrder order;
   private final LocalAttempt attempt;
   private final Set<String> names = new HashSet<>();
-  private final Deque<Ending> ending = new ArrayDeque<>();
+  private final Deque<FinishingFile> finishingFiles = new ArrayDeque<>();
   private final List<TaskFile> ended = new ArrayList<>();
   private final List<Manifest> manifests = new ArrayList<>();
-  private @Nullable Begun open;
+  private @Nullable OpenFile open;
   private long tableBytes = FileTable.HEAD_BYTES;
 
   FilesOutput(TaskData data, TaskOrder order, LocalAttempt attempt) {
@@ -69,7 +69,7 @@ final class FilesOutput extends TaskOutput {
   @Override
   void beginFile(String name) {
     attempt.check();
-    WriteOrder job = order.output();
+    VersionWriteSpec job = order.output();
     ObjectKey key = FileNames.key(job.key(), name);
     if (names.size() == PublishFiles.FILES) {
       throw new MillraceException(
@@ -87,14 +87,14 @@ final class FilesOutput extends TaskOutput {
     VersionId version =
         JobVersions.ofFile(
             order.job().job(), order.task().task(), order.tried().number(), names.size() - 1);
-    WriteOrder file =
-        new WriteOrder(job.bucket(), key, version, job.dataKey(), 0, false, true, false);
-    open = new Begun(name, version, data.write(file));
+    VersionWriteSpec file =
+        new VersionWriteSpec(job.bucket(), key, version, job.dataKey(), 0, false, true, false);
+    open = new OpenFile(name, version, data.write(file));
   }
 
   @Override
   void take(byte[] source, int offset, int length) {
-    Begun file = open;
+    OpenFile file = open;
     Check.that(file != null, "a program whose answer is files wrote before it began one");
     if (file != null && length > 0) {
       file.writer().write(source, offset, length);
@@ -102,21 +102,21 @@ final class FilesOutput extends TaskOutput {
   }
 
   private void endOpen(Executor executor) {
-    Begun file = open;
+    OpenFile file = open;
     if (file == null) {
       return;
     }
     open = null;
-    ending.add(
-        new Ending(
+    finishingFiles.add(
+        new FinishingFile(
             file, CompletableFuture.supplyAsync(() -> file.writer().finish(true), executor)));
-    while (ending.size() > MAX_ENDING) {
+    while (finishingFiles.size() > MAX_ENDING) {
       attempt.outside(this::takeFirst);
     }
   }
 
   private void takeFirst() {
-    Ending first = ending.remove();
+    FinishingFile first = finishingFiles.remove();
     Written written;
     try {
       written = first.written().join();
@@ -163,7 +163,7 @@ final class FilesOutput extends TaskOutput {
   Part finish(Bytes state) {
     Check.that(state.length() == 0, "a program whose answer is files returned a state");
     endOpen(Runnable::run); // This thread has nothing else to do.
-    while (!ending.isEmpty()) {
+    while (!finishingFiles.isEmpty()) {
       takeFirst();
     }
     Part part = new Part(Manifest.concatenation(manifests), FileTable.write(ended));
@@ -173,7 +173,7 @@ final class FilesOutput extends TaskOutput {
 
   /// Discards the file that is being written, if there is one. Its name can't be used again.
   void discardOpen() {
-    Begun file = open;
+    OpenFile file = open;
     if (file != null) {
       open = null;
       file.writer().abort();
@@ -183,14 +183,14 @@ final class FilesOutput extends TaskOutput {
   @Override
   public void close() {
     discardOpen();
-    for (Ending end : ending) {
+    for (FinishingFile end : finishingFiles) {
       end.written()
           .handle(
               (written, _) -> written == null ? List.<Manifest>of() : List.of(manifest(written)))
           .thenAccept(manifests::addAll)
           .join();
     }
-    ending.clear();
+    finishingFiles.clear();
     if (!manifests.isEmpty()) {
       data.discard(new Content.Chunked(Manifest.concatenation(manifests)));
       manifests.clear();

@@ -27,8 +27,8 @@ import dev.millrace.worker.data.DataFile;
 import dev.millrace.worker.data.TaskData;
 import dev.millrace.worker.executable.StepCall;
 import dev.millrace.worker.reserve.Reservations;
-import dev.millrace.worker.slice.Pipeline;
 import dev.millrace.worker.slice.SliceGate;
+import dev.millrace.worker.slice.SlotHandle;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -82,7 +82,7 @@ final class LocalAttempt implements Runnable {
   private final LogTail stdoutLog = new LogTail();
 
   private final Parts parts;
-  private final Pipeline pipeline;
+  private final SlotHandle handle;
   private final TaskMeter meter;
   private volatile boolean cancelled;
   private volatile Consumer<MillraceException> cancelListener = _ -> {};
@@ -98,13 +98,13 @@ final class LocalAttempt implements Runnable {
     this.data = parts.data().of(order);
     this.reports = reports;
     this.parts = parts;
-    this.pipeline = parts.gate().pipeline(order.job().job(), order.job().options().priority());
-    this.meter = new TaskMeter(pipeline, parts.clock());
+    this.handle = parts.gate().handle(order.job().job(), order.job().options().priority());
+    this.meter = new TaskMeter(handle, parts.clock());
   }
 
   void cancel() {
     cancelled = true;
-    pipeline.abandon();
+    handle.abandon();
     cancelListener.accept(cancellation());
   }
 
@@ -139,7 +139,7 @@ final class LocalAttempt implements Runnable {
 
   TaskStatus status() {
     meter.tick();
-    return new TaskStatus(order.attempt(), bytesRead, pipeline.slot(), waitsForRoom);
+    return new TaskStatus(order.attempt(), bytesRead, handle.slot(), waitsForRoom);
   }
 
   void bytesRead(long bytes) {
@@ -152,11 +152,11 @@ final class LocalAttempt implements Runnable {
 
   /// Runs a long blocking action without holding a slot.
   void outside(Runnable action) {
-    pipeline.outside(action);
+    handle.outside(action);
   }
 
   void check() {
-    pipeline.yieldIfDue();
+    handle.yieldIfDue();
     meter.sampleIfDue();
     if (cancelled) {
       throw cancellation();
@@ -271,7 +271,7 @@ final class LocalAttempt implements Runnable {
       why = failure(ErrorCode.BUG, e);
     }
     if (givenUp) {
-      parts.threads().regain();
+      parts.threads().shrinkAfterReturn();
     } else {
       fail(why);
     }
@@ -332,7 +332,7 @@ final class LocalAttempt implements Runnable {
   }
 
   private Computed computeInSlot() throws IOException {
-    pipeline.enter();
+    handle.enter();
     try {
       check();
       log.input(RunningTask.describe(order.parts().stream().map(InputPart::label).toList()));
@@ -344,13 +344,13 @@ final class LocalAttempt implements Runnable {
         parts.tools().giveBack(tools);
       }
     } finally {
-      pipeline.leave();
+      handle.leave();
     }
   }
 
   private Computed compute(TaskTools tools) throws IOException {
     Call call = job.call(data);
-    long begin = nanoTime() - pipeline.waitedNanos();
+    long begin = nanoTime() - handle.waitedNanos();
     TaskOutput output =
         call instanceof StepCall step
             ? new StepOutput(step, data, order, this)
@@ -366,7 +366,7 @@ final class LocalAttempt implements Runnable {
       }
       bytesRead(order.inputBytes());
       computed = true;
-      long elapsed = nanoTime() - pipeline.waitedNanos() - begin;
+      long elapsed = nanoTime() - handle.waitedNanos() - begin;
       return new Computed(output, context.counters, state, elapsed / 1_000_000);
     } finally {
       if (!computed && !givenUp) {
@@ -383,7 +383,7 @@ final class LocalAttempt implements Runnable {
     if (order.task().stage() == 0) {
       return call.run(StoredPieceInput.open(order, call.split(), data, this), output, context);
     }
-    WorkerJob.Later later = job.later(order, data);
+    WorkerJob.LaterStage later = job.later(order, data);
     StoredStageInput input = new StoredStageInput(later.parts(), order, data, this);
     return later.stage().run(order.task().task(), input, output, context);
   }
@@ -403,7 +403,7 @@ final class LocalAttempt implements Runnable {
         part.state(),
         parts.node(),
         computed.elapsedMillis(),
-        pipeline.slot(),
+        handle.slot(),
         computed
             .output()
             .digest
@@ -436,7 +436,7 @@ final class LocalAttempt implements Runnable {
 
     @Override
     public void park() {
-      pipeline.park();
+      handle.park();
       meter.tick();
     }
 
@@ -464,7 +464,7 @@ final class LocalAttempt implements Runnable {
     }
 
     @Override
-    public void assist(BooleanSupplier step) {
+    public void offerToIdleSlot(BooleanSupplier step) {
       parts.spareSlots().offer(job(), order.job().options().priority(), step);
     }
 
@@ -534,7 +534,7 @@ final class LocalAttempt implements Runnable {
     public void giveUp(MillraceException why) {
       givenUp = true;
       try {
-        pipeline.evict();
+        handle.evict();
         output.close();
       } catch (RuntimeException e) {
         why.addSuppressed(e);
@@ -547,8 +547,8 @@ final class LocalAttempt implements Runnable {
     }
 
     @Override
-    public void accompanied(ExternalWork externalWork, Work work) throws IOException {
-      meter.accompanied(externalWork, work);
+    public void runWithExternalWork(ExternalWork externalWork, Work work) throws IOException {
+      meter.runWithExternalWork(externalWork, work);
     }
   }
 }

@@ -8,7 +8,7 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Program;
-import dev.millrace.model.ProgramShape;
+import dev.millrace.model.ProgramTraits;
 import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.task.Acknowledgement;
 import dev.millrace.model.task.AttemptId;
@@ -126,8 +126,8 @@ public final class LocalWorker implements Worker {
   }
 
   @Override
-  public ProgramShape describe(Program program, JobOptions options) {
-    return programs.shape(program, options);
+  public ProgramTraits describe(Program program, JobOptions options) {
+    return programs.traits(program, options);
   }
 
   @Override

@@ -4,7 +4,7 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.Limits;
 import dev.millrace.content.ContentWriter;
 import dev.millrace.model.task.TaskOrder;
-import dev.millrace.wire.task.ReducedAnswer;
+import dev.millrace.wire.task.ReductionResult;
 
 /// The output of a reduction, which is the job's whole result. It is stored like any other file:
 /// with its MD5, and inline if it is small.
@@ -44,9 +44,9 @@ final class ReducedOutput extends TaskOutput {
   @Override
   Part finish(Bytes state) {
     ContentWriter.Written written = writer.finish(true);
-    ReducedAnswer answer =
-        new ReducedAnswer(written.sizeBytes(), written.md5().orElseThrow(), written.content());
-    return new Part(answer.output(), answer.state());
+    ReductionResult reductionResult =
+        new ReductionResult(written.sizeBytes(), written.md5().orElseThrow(), written.content());
+    return new Part(reductionResult.output(), reductionResult.state());
   }
 
   @Override

@@ -34,9 +34,9 @@ record ReductionStage(Combine.Reduction reduction, ReductionInput job) implement
     for (int i = 0; i < job.labels().size(); i++) {
       files.add(new Combine.InputFile(job.labels().get(i), job.sizesBytes().get(i)));
     }
-    OutputStream answer = new BufferedOutputStream(output, BUFFER_BYTES);
-    reduction.reduce(files, input.parts(), answer);
-    answer.flush();
+    OutputStream result = new BufferedOutputStream(output, BUFFER_BYTES);
+    reduction.reduce(files, input.parts(), result);
+    result.flush();
     return Bytes.EMPTY;
   }
 }

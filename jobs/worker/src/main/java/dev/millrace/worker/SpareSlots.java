@@ -2,8 +2,8 @@ package dev.millrace.worker;
 
 import dev.millrace.model.JobId;
 import dev.millrace.model.Priority;
-import dev.millrace.worker.slice.Pipeline;
 import dev.millrace.worker.slice.SliceGate;
+import dev.millrace.worker.slice.SlotHandle;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
@@ -29,24 +29,24 @@ final class SpareSlots {
       return;
     }
     try {
-      threads.execute(() -> assist(gate.pipeline(job, priority), step));
+      threads.execute(() -> offerToIdleSlot(gate.handle(job, priority), step));
     } catch (RejectedExecutionException _) {
       // The worker is closing, and the task does its work alone.
       permits.release();
     }
   }
 
-  private void assist(Pipeline pipeline, BooleanSupplier step) {
+  private void offerToIdleSlot(SlotHandle handle, BooleanSupplier step) {
     try {
       // An abandoned pipeline takes a slot if one is free, but never waits for one.
-      pipeline.abandon();
-      pipeline.enter();
-      boolean wanted = pipeline.slot() > 0;
+      handle.abandon();
+      handle.enter();
+      boolean wanted = handle.slot() > 0;
       while (wanted && gate.waiting() == 0) {
         wanted = step.getAsBoolean();
       }
     } finally {
-      pipeline.leave();
+      handle.leave();
       permits.release();
     }
   }

@@ -5,7 +5,7 @@ import dev.millrace.model.task.ResourceUsage;
 import dev.millrace.model.task.RunningTask;
 import dev.millrace.program.ExternalWork;
 import dev.millrace.program.TaskContext;
-import dev.millrace.worker.slice.Pipeline;
+import dev.millrace.worker.slice.SlotHandle;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,7 +23,7 @@ final class TaskMeter {
 
   private record Sample(long atNanos, long cpuNanos, int cpuPercent, long memoryBytes) {}
 
-  private final Pipeline pipeline;
+  private final SlotHandle handle;
   private final Clock clock;
   private final AtomicLong peakMemoryBytes = new AtomicLong();
   private volatile long startedNanos;
@@ -31,8 +31,8 @@ final class TaskMeter {
   private volatile boolean due;
   private @Nullable ExternalWork program;
 
-  TaskMeter(Pipeline pipeline, Clock clock) {
-    this.pipeline = pipeline;
+  TaskMeter(SlotHandle handle, Clock clock) {
+    this.handle = handle;
     this.clock = clock;
   }
 
@@ -53,7 +53,7 @@ final class TaskMeter {
   }
 
   void sampleIfDue() {
-    if (due && pipeline.isCurrentThread()) {
+    if (due && handle.isCurrentThread()) {
       sample(Objects.requireNonNull(latest));
     }
   }
@@ -61,7 +61,7 @@ final class TaskMeter {
   private void sample(Sample last) {
     long now = clock.nanoTime();
     if (now - last.atNanos() >= SAMPLE_NANOS) {
-      long cpuNanos = pipeline.cpuNanos();
+      long cpuNanos = handle.cpuNanos();
       long memoryBytes = program == null ? 0 : program.memoryBytes();
       peakMemoryBytes.accumulateAndGet(memoryBytes, Math::max);
       latest =
@@ -75,14 +75,14 @@ final class TaskMeter {
   }
 
   /// Runs `work`, and meters the external program's resource usage while it runs.
-  void accompanied(ExternalWork external, TaskContext.Work work) throws IOException {
-    pipeline.accompany(external);
+  void runWithExternalWork(ExternalWork external, TaskContext.Work work) throws IOException {
+    handle.attachExternalWork(external);
     program = external;
     try {
       work.run();
     } finally {
       program = null;
-      pipeline.dismissCompanion();
+      handle.dismissCompanion();
       peakMemoryBytes.accumulateAndGet(external.memoryPeakBytes(), Math::max);
     }
   }
@@ -104,6 +104,6 @@ final class TaskMeter {
   /// The totals of an attempt that has ended.
   ResourceUsage usage() {
     return new ResourceUsage(
-        TimeUnit.NANOSECONDS.toMicros(pipeline.cpuNanos()), peakMemoryBytes.get());
+        TimeUnit.NANOSECONDS.toMicros(handle.cpuNanos()), peakMemoryBytes.get());
   }
 }

@@ -44,7 +44,7 @@ final class TaskThreads {
   }
 
   /// Shrinks the pool again after a lost thread has returned.
-  synchronized void regain() {
+  synchronized void shrinkAfterReturn() {
     pool.setCorePoolSize(pool.getMaximumPoolSize() - 1);
     pool.setMaximumPoolSize(pool.getCorePoolSize());
   }

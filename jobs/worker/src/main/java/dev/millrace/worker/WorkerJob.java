@@ -31,7 +31,7 @@ final class WorkerJob {
   private @Nullable Program pinned;
 
   @GuardedBy("this")
-  private @Nullable Later later;
+  private @Nullable LaterStage later;
 
   WorkerJob(JobProgram job, LocalPrograms programs) {
     this.job = job;
@@ -41,8 +41,8 @@ final class WorkerJob {
   /// A stage after the first.
   ///
   /// @param parts the results of the previous stage
-  record Later(int number, Stage stage, List<TaskResult> parts) {
-    Later {
+  record LaterStage(int number, Stage stage, List<TaskResult> parts) {
+    LaterStage {
       parts = List.copyOf(parts);
     }
   }
@@ -82,9 +82,9 @@ final class WorkerJob {
 
   /// Returns the stage of a task after the first stage. A retried task rereads the previous stage's
   /// results, because a lost result may have been replaced.
-  synchronized Later later(TaskOrder order, TaskData data) {
+  synchronized LaterStage later(TaskOrder order, TaskData data) {
     int number = order.task().stage();
-    Later made = later;
+    LaterStage made = later;
     if (made == null
         || made.number() != number
         || order.tried().number() > 1
@@ -95,7 +95,7 @@ final class WorkerJob {
               .map(ReductionInput::results)
               .filter(carried -> !carried.isEmpty())
               .orElseGet(() -> data.results(number - 1));
-      made = new Later(number, stageOf(call(data), order, parts), parts);
+      made = new LaterStage(number, stageOf(call(data), order, parts), parts);
       later = made;
     }
     return made;

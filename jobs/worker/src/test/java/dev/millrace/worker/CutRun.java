@@ -86,7 +86,8 @@ public final class CutRun implements AutoCloseable {
     for (TaskResult result : pieces(job, labels, inputs, cuts)) {
       List<Extent> extents = result.output().extents();
       for (TaskFile file : FileTable.read(result.state())) {
-        byte[] bytes = store.bytes(sealed(TestValues.manifest(extents.subList(0, file.extents()))));
+        byte[] bytes =
+            store.bytes(encrypted(TestValues.manifest(extents.subList(0, file.extents()))));
         extents = extents.subList(file.extents(), extents.size());
         assertThat(bytes).hasSize((int) file.sizeBytes());
         assertThat(file.md5()).isEqualTo(MemoryContentStore.md5(bytes));
@@ -154,15 +155,15 @@ public final class CutRun implements AutoCloseable {
   private void concatenate(List<TaskResult> results, ByteArrayOutputStream answer)
       throws IOException {
     for (TaskResult result : results) {
-      answer.write(store.bytes(sealed(result)));
+      answer.write(store.bytes(encrypted(result)));
     }
   }
 
-  private static Stored sealed(TaskResult result) {
-    return sealed(result.output());
+  private static Stored encrypted(TaskResult result) {
+    return encrypted(result.output());
   }
 
-  private static Stored sealed(Manifest manifest) {
+  private static Stored encrypted(Manifest manifest) {
     return Stored.plain(
         manifest.sizeBytes(), "", new Content.Chunked(manifest), TestWorker.KEY, Optional.empty());
   }

@@ -21,8 +21,8 @@ import dev.millrace.model.Stored;
 import dev.millrace.model.TaskFile;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.WrappedKey;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand.PublishFiles;
 import dev.millrace.model.task.JobProgram;
 import dev.millrace.model.task.TaskOrder;
@@ -62,7 +62,8 @@ final class FilesOutputTest {
   /// Notes what is written and how it ends.
   private static final class OrderBook implements ContentStore {
     private final ContentStore store;
-    private final List<WriteOrder> orders = Collections.synchronizedList(new ArrayList<>());
+    private final List<VersionWriteSpec> writeSpecs =
+        Collections.synchronizedList(new ArrayList<>());
     private final List<Boolean> last = Collections.synchronizedList(new ArrayList<>());
 
     OrderBook(ContentStore store) {
@@ -85,9 +86,9 @@ final class FilesOutputTest {
     }
 
     @Override
-    public ContentWriter write(WriteOrder order) {
-      orders.add(order);
-      ContentWriter writer = store.write(order);
+    public ContentWriter write(VersionWriteSpec writeSpec) {
+      writeSpecs.add(writeSpec);
+      ContentWriter writer = store.write(writeSpec);
       return new ContentWriter() {
         @Override
         public void write(byte[] source, int offset, int length) {
@@ -181,11 +182,11 @@ final class FilesOutputTest {
     assertThat(memory.bytes(stored)).asString(UTF_8).isEqualTo(large);
     // So says each chunk's header, for `catalog rebuild`.
     assertThat(store.last).containsOnly(true).hasSize(3);
-    assertThat(store.orders)
-        .extracting(order -> order.key().value())
+    assertThat(store.writeSpecs)
+        .extracting(writeSpec -> writeSpec.key().value())
         .containsExactly("answer/b", "answer/a/empty", "answer/a/large");
     for (int i = 0; i < 3; i++) {
-      WriteOrder written = store.orders.get(i);
+      VersionWriteSpec written = store.writeSpecs.get(i);
       assertThat(written.version()).isEqualTo(files.get(i).version());
       assertThat(written.version())
           .isEqualTo(JobVersions.ofFile(new JobId(new Id128(5, jobs)), 3, 1, i));
@@ -209,7 +210,7 @@ final class FilesOutputTest {
     for (Try attempt : List.of(Try.FIRST, new Try(2, 1))) {
       worker.start(order(job, 0, attempt)).join();
     }
-    assertThat(store.orders.get(0).version()).isNotEqualTo(store.orders.get(1).version());
+    assertThat(store.writeSpecs.get(0).version()).isNotEqualTo(store.writeSpecs.get(1).version());
   }
 
   private void assertFails(Body body, ErrorCode code, String... messages) {

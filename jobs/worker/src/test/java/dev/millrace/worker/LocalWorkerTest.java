@@ -418,7 +418,8 @@ final class LocalWorkerTest {
     TaskProbe large =
         start(
             1,
-            (_, _, context) -> context.accompanied(externalWork, () -> untilTold(stop, context)));
+            (_, _, context) ->
+                context.runWithExternalWork(externalWork, () -> untilTold(stop, context)));
     large.begun.await();
     clock.advanceMillis(5000);
     TaskProbe small = start(2, (_, _, _) -> assertThat(standing).isTrue());

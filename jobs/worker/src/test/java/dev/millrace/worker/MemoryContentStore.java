@@ -17,8 +17,8 @@ import dev.millrace.model.Content;
 import dev.millrace.model.Extent;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.WrappedKey;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.testkit.TestValues;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -127,8 +127,8 @@ public final class MemoryContentStore implements ContentStore {
   }
 
   @Override
-  public ContentWriter write(WriteOrder order) {
-    return new MemoryWriter(order.dataKey(), order.allowInline(), order.md5());
+  public ContentWriter write(VersionWriteSpec writeSpec) {
+    return new MemoryWriter(writeSpec.dataKey(), writeSpec.allowInline(), writeSpec.md5());
   }
 
   @Override

@@ -5,8 +5,8 @@ import dev.millrace.content.ContentStore;
 import dev.millrace.content.ContentWriter;
 import dev.millrace.model.Content;
 import dev.millrace.model.Stored;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.WrappedKey;
-import dev.millrace.model.WriteOrder;
 import java.io.OutputStream;
 
 /// Content in memory whose reads and ends wait for what a test says.
@@ -52,8 +52,8 @@ final class SlowStore implements ContentStore {
   }
 
   @Override
-  public ContentWriter write(WriteOrder order) {
-    ContentWriter writer = content.write(order);
+  public ContentWriter write(VersionWriteSpec writeSpec) {
+    ContentWriter writer = content.write(writeSpec);
     return new ContentWriter() {
       @Override
       public void write(byte[] source, int offset, int length) {

@@ -20,8 +20,8 @@ final class SpareSlotsTest {
     var gate = new SliceGate(2, new SettableClock(0), CpuTime.ofSystem());
     var threads = new TaskThreads(4);
     var spareSlots = new SpareSlots(gate, threads, 2);
-    var first = gate.pipeline(JOB, Priority.NORMAL);
-    var second = gate.pipeline(JOB, Priority.NORMAL);
+    var first = gate.handle(JOB, Priority.NORMAL);
+    var second = gate.handle(JOB, Priority.NORMAL);
     var steps = new Semaphore(0);
     var withoutSlot = new AtomicBoolean();
 

@@ -21,8 +21,8 @@ import dev.millrace.model.Stored;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.WrappedKey;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.model.task.Acknowledgement;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.InputPart;
@@ -141,7 +141,7 @@ final class TestWorker implements AutoCloseable {
         piece.offset(),
         piece.lengthBytes(),
         parts,
-        new WriteOrder(
+        new VersionWriteSpec(
             BucketName.RESULTS,
             new ObjectKey("answer"),
             new VersionId(job.job().value()),

@@ -1,6 +1,6 @@
 package dev.millrace.node.cluster;
 
-import dev.millrace.balancer.AnswerStream;
+import dev.millrace.balancer.ResultStream;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
@@ -14,7 +14,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
-import dev.millrace.model.task.AnswerUpdate;
+import dev.millrace.model.task.ResultUpdate;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.Registration;
 import dev.millrace.net.peer.Peers;
@@ -41,7 +41,7 @@ public final class BalancerClient implements AutoCloseable {
 
   /// The timeout of one request for a job's result. The primary holds the request for at most a
   /// second.
-  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration RESULT_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration PAUSE = Duration.ofMillis(100);
 
@@ -67,13 +67,13 @@ public final class BalancerClient implements AutoCloseable {
         this::atPrimary,
         this::withLongTimeout,
         ids,
-        new AnswerStream(this::answer, content::open)::write);
+        new ResultStream(this::result, content::open)::write);
   }
 
-  private AnswerUpdate answer(JobId job, int task) {
-    var position = new BalancerCalls.AnswerPosition(job, task);
+  private ResultUpdate result(JobId job, int task) {
+    var position = new BalancerCalls.ResultPosition(job, task);
     return withLongTimeout(
-        primary -> peers.call(primary.id(), BalancerCalls.ANSWER, position, ANSWER_TIMEOUT));
+        primary -> peers.call(primary.id(), BalancerCalls.RESULT, position, RESULT_TIMEOUT));
   }
 
   /// Aborts calls to suspect and lost nodes. Connections to a suspended process stay open, so their

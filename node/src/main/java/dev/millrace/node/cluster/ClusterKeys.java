@@ -12,20 +12,20 @@ import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.ClusterView;
+import dev.millrace.net.LeadershipTerm;
 import dev.millrace.net.Registration;
-import dev.millrace.net.Term;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.net.duty.DutyRun;
 import dev.millrace.net.duty.Wakeup;
 import dev.millrace.net.peer.Peers;
 import dev.millrace.net.peer.Procedures;
+import dev.millrace.wire.crypto.KeyFingerprint;
+import dev.millrace.wire.crypto.MasterKeys;
 import dev.millrace.wire.member.Registry;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
-import dev.millrace.wire.seal.KeyFingerprint;
-import dev.millrace.wire.seal.MasterKeys;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -148,7 +148,7 @@ public final class ClusterKeys {
   ///
   /// @throws MillraceException UNAVAILABLE if this master lacks the current key, and no node that
   ///   has it responds
-  public Registration lead(Term term, KeyRegister register, Procedures procedures) {
+  public Registration lead(LeadershipTerm term, KeyRegister register, Procedures procedures) {
     obtain(register.keyInUse());
     return procedures.serve(
         FETCH,
@@ -156,7 +156,7 @@ public final class ClusterKeys {
           use(register.keyInUse());
           if (itsKey.number() > keys.current() && term.lineage() > 1) {
             // The cluster was recovered from a master that had missed a rotation.
-            alone(() -> {
+            changeExclusively(() -> {
               keys.adoptSuccessors(peers.call(holder, SHARE, itsKey, TIMEOUT));
               changed.run();
               register.useKey(keys.mark());
@@ -196,7 +196,7 @@ public final class ClusterKeys {
   /// @throws MillraceException PRECONDITION_FAILED if one of those holders, or at least half of the
   ///   masters, didn't receive the key. In that case the key is not used
   public int rotate(KeyRegister register) {
-    alone(() -> {
+    changeExclusively(() -> {
       KeyFingerprint key = prepare(register);
       Set<NodeId> reached = distribute();
       List<Member> masters = view.map().with(Role.MASTER);
@@ -208,7 +208,7 @@ public final class ClusterKeys {
       register.useKey(key);
       use(key);
       for (NodeId holder : reached) {
-        tell(holder)
+        notifyHolder(holder)
             .ifPresent(failure ->
                 LOG.warn(
                     "event=key-not-current node={} reason=\"{}\"", holder, failure.getMessage()));
@@ -239,7 +239,7 @@ public final class ClusterKeys {
       if (next.isEmpty()) {
         return reached;
       }
-      Optional<MillraceException> failure = tell(next.get());
+      Optional<MillraceException> failure = notifyHolder(next.get());
       if (failure.isEmpty()) {
         reached.add(next.get());
       } else if (failure.get().code().kind() == ErrorCode.Kind.RETRYABLE
@@ -254,7 +254,7 @@ public final class ClusterKeys {
   }
 
   /// Asks a holder to fetch the keys, and returns the failure, if any.
-  private Optional<MillraceException> tell(NodeId holder) {
+  private Optional<MillraceException> notifyHolder(NodeId holder) {
     try {
       peers.call(holder, REFRESH, Done.DONE, TIMEOUT);
       return Optional.empty();
@@ -269,7 +269,7 @@ public final class ClusterKeys {
 
   /// Changes the leader's key ring, or fails if another change is in progress. Concurrent changes
   /// could give two keys the same number.
-  private void alone(Runnable change) {
+  private void changeExclusively(Runnable change) {
     if (!rotating.tryAcquire()) {
       throw refusal("the keys are being changed: wait a moment");
     }

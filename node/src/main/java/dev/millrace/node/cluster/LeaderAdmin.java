@@ -4,9 +4,9 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.ClusterAdmin;
 import dev.millrace.client.ClusterAdmin.Removal;
-import dev.millrace.cluster.Copies;
 import dev.millrace.cluster.Credentials;
 import dev.millrace.cluster.MemberRegistry;
+import dev.millrace.cluster.RedundancyControl;
 import dev.millrace.cluster.lease.BalancerController;
 import dev.millrace.cluster.lease.MonitorController;
 import dev.millrace.model.Bucket;
@@ -28,7 +28,7 @@ import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.Standing;
 import dev.millrace.model.cluster.TokenInfo;
 import dev.millrace.net.CachedBuckets;
-import dev.millrace.net.Term;
+import dev.millrace.net.LeadershipTerm;
 import dev.millrace.net.Voters;
 import java.time.Duration;
 import java.util.Comparator;
@@ -45,10 +45,10 @@ public final class LeaderAdmin implements ClusterAdmin {
   private static final int MAX_TOKEN_USES = 1024;
   private static final Duration LONGEST_TOKEN_LIFETIME = Duration.ofDays(365);
 
-  private final Term term;
+  private final LeadershipTerm term;
   private final MemberRegistry memberRegistry;
   private final Credentials tokens;
-  private final Copies copies;
+  private final RedundancyControl redundancy;
   private final Voters voters;
   private final MonitorController monitors;
   private final BalancerController balancers;
@@ -60,17 +60,17 @@ public final class LeaderAdmin implements ClusterAdmin {
 
   /// @param moreProblems supplies the problems that the leader's other background tasks have found
   public LeaderAdmin(
-      Term term,
+      LeadershipTerm term,
       MemberRegistry memberRegistry,
       Credentials tokens,
-      Copies copies,
+      RedundancyControl redundancy,
       Voters voters,
       Controllers controllers,
       Supplier<List<Problem>> moreProblems) {
     this.term = term;
     this.memberRegistry = memberRegistry;
     this.tokens = tokens;
-    this.copies = copies;
+    this.redundancy = redundancy;
     this.voters = voters;
     this.monitors = controllers.monitors();
     this.balancers = controllers.balancers();
@@ -82,7 +82,7 @@ public final class LeaderAdmin implements ClusterAdmin {
     term.confirm();
     List<Problem> problems =
         Stream.of(
-                copies.problems(),
+                redundancy.problems(),
                 memberRegistry.problems(),
                 voters.problems(),
                 monitors.problems(),
@@ -92,7 +92,8 @@ public final class LeaderAdmin implements ClusterAdmin {
             .sorted(Comparator.comparing(Problem::reminder))
             .toList();
     return Optional.of(
-        new ClusterStatus(memberRegistry.nodes(), voters.list(), copies.redundancy(), problems));
+        new ClusterStatus(
+            memberRegistry.nodes(), voters.list(), redundancy.redundancy(), problems));
   }
 
   @Override
@@ -179,7 +180,7 @@ public final class LeaderAdmin implements ClusterAdmin {
 
   @Override
   public void drain(NodeId node) {
-    change(() -> copies.drain(member(node).id()));
+    change(() -> redundancy.drain(member(node).id()));
   }
 
   @Override
@@ -196,7 +197,7 @@ public final class LeaderAdmin implements ClusterAdmin {
         throw refusal(node, "it is the last gateway", "join another one first");
       }
       if (removal != Removal.FORCED) {
-        copies.checkRemoval(node, removal == Removal.LOST);
+        redundancy.checkRemoval(node, removal == Removal.LOST);
       }
       if (member.has(Role.MASTER)) {
         voters.remove(node);
@@ -207,7 +208,7 @@ public final class LeaderAdmin implements ClusterAdmin {
 
   @Override
   public Bucket setPolicy(BucketName bucket, StoragePolicy policy, boolean fullWrites) {
-    copies.admit(policy);
+    redundancy.admit(policy);
     Bucket changed =
         term.catalog().execute(new CatalogCommand.SetBucketPolicy(bucket, policy, fullWrites));
     CachedBuckets.awaitExpiry();

@@ -64,7 +64,8 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
     String[] last = line.split(" ", -1);
     String listen = wanted.bind().orElse(last[0]);
     String advertise = wanted.advertise().orElse(last[1]);
-    String bind = listen.equals(AUTO) ? master.map(Listeners::towards).orElse("127.0.0.1") : listen;
+    String bind =
+        listen.equals(AUTO) ? master.map(Listeners::localAddressFor).orElse("127.0.0.1") : listen;
     String host = advertise.equals(AUTO) ? bind : advertise;
     if (!Endpoint.isStandardHost(host)) {
       throw wrong(
@@ -165,7 +166,7 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
   }
 
   /// This machine's address on the route to a host. Connecting a UDP socket sends nothing.
-  private static String towards(String host) {
+  private static String localAddressFor(String host) {
     try (DatagramSocket socket = new DatagramSocket()) {
       socket.connect(new InetSocketAddress(resolve(host), 1));
       return socket.getLocalAddress().getHostAddress();

@@ -42,7 +42,7 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/// Limited, chosen and temporary keys and limited tokens, at every front door.
+/// Limited, chosen and temporary keys and limited tokens, at every frontend.
 final class LimitedKeysTest extends AbstractS3LabTest {
   private static final String ASSUME = "Action=AssumeRole&Version=2011-06-15&RoleSessionName=app";
 

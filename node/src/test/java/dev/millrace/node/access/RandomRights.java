@@ -92,7 +92,7 @@ record RandomRights(
     return bucketPolicy.denies(request) || policiesOf(request).anyMatch(it -> it.denies(request));
   }
 
-  /// Whether any front door may admit a request. The policy and the ACLs of the bucket add rights
+  /// Whether any frontend may admit a request. The policy and the ACLs of the bucket add rights
   /// only in S3.
   boolean permits(Request request, Right right, boolean inS3) {
     // Outside S3 the tags of a file go with it, unless they are denied.

@@ -18,8 +18,8 @@ import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.NodeInfo;
 import dev.millrace.model.ScrubSummary;
+import dev.millrace.node.fixture.ConnectionMode;
 import dev.millrace.node.fixture.Content;
-import dev.millrace.node.fixture.Door;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -43,15 +43,15 @@ public abstract class AbstractAdminTest {
   @TempDir Path temp;
   private Millrace millrace;
 
-  private final Door door;
+  private final ConnectionMode mode;
 
-  public AbstractAdminTest(Door door) {
-    this.door = door;
+  public AbstractAdminTest(ConnectionMode mode) {
+    this.mode = mode;
   }
 
   @BeforeEach
   void open() {
-    millrace = door.open(temp.resolve("home"));
+    millrace = mode.open(temp.resolve("home"));
     if (files().buckets().isEmpty()) {
       files().createBucket(new BucketName(BUCKET), Optional.empty());
     }
@@ -81,7 +81,7 @@ public abstract class AbstractAdminTest {
     assertThat(before.pid()).isEqualTo(ProcessHandle.current().pid());
     assertThat(before.state()).isEqualTo("up");
     assertThat(before.roles()).contains("master", "storage", "worker");
-    assertThat(before.slots()).isEqualTo(Slots.ofThisProcess().usual());
+    assertThat(before.slots()).isEqualTo(Slots.ofThisProcess().defaultCount());
     assertThat(only(before.disks()).path()).isEqualTo(temp.resolve("home/disk").toString());
     put(files(), BUCKET, "big", Content.random(1, BIG));
     NodeInfo after = only(admin().nodes());
@@ -164,7 +164,7 @@ public abstract class AbstractAdminTest {
   @Test
   void foldersOfOthersAreRefused() throws IOException {
     Path foreign = temp.resolve("foreign");
-    Millrace other = door.open(foreign);
+    Millrace other = mode.open(foreign);
     other.close();
     assertThat(failureOf(() -> admin().addDisk(foreign.resolve("disk").toString())).code())
         .isEqualTo(ErrorCode.ACCESS_DENIED);

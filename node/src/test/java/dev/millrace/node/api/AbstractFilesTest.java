@@ -24,8 +24,8 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionInfo;
 import dev.millrace.model.catalog.Precondition;
+import dev.millrace.node.fixture.ConnectionMode;
 import dev.millrace.node.fixture.Content;
-import dev.millrace.node.fixture.Door;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,15 +56,15 @@ abstract class AbstractFilesTest {
   private String bucket;
   private int number;
 
-  private final Door door;
+  private final ConnectionMode mode;
 
-  AbstractFilesTest(Door door) {
-    this.door = door;
+  AbstractFilesTest(ConnectionMode mode) {
+    this.mode = mode;
   }
 
   @BeforeAll
   void open(@TempDir Path temp) {
-    millrace = door.open(temp.resolve("home"));
+    millrace = mode.open(temp.resolve("home"));
     files = millrace.files();
   }
 

@@ -26,8 +26,8 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
+import dev.millrace.node.fixture.ConnectionMode;
 import dev.millrace.node.fixture.Content;
-import dev.millrace.node.fixture.Door;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -56,15 +56,15 @@ abstract class AbstractJobsTest {
   Files files;
   Jobs jobs;
 
-  private final Door door;
+  private final ConnectionMode mode;
 
-  AbstractJobsTest(Door door) {
-    this.door = door;
+  AbstractJobsTest(ConnectionMode mode) {
+    this.mode = mode;
   }
 
   @BeforeAll
   void open(@TempDir Path temp) {
-    millrace = door.open(temp.resolve("home"));
+    millrace = mode.open(temp.resolve("home"));
     files = millrace.files();
     jobs = millrace.jobs();
     files.createBucket(new BucketName(BUCKET), Optional.empty());

@@ -1,9 +1,9 @@
 package dev.millrace.node.api;
 
-import dev.millrace.node.fixture.Door;
+import dev.millrace.node.fixture.ConnectionMode;
 
 final class EmbeddedAdminTest extends AbstractAdminTest {
   EmbeddedAdminTest() {
-    super(Door.EMBEDDED);
+    super(ConnectionMode.EMBEDDED);
   }
 }

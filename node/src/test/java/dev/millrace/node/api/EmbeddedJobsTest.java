@@ -12,8 +12,8 @@ import dev.millrace.model.JobProgress;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
+import dev.millrace.node.fixture.ConnectionMode;
 import dev.millrace.node.fixture.Content;
-import dev.millrace.node.fixture.Door;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class EmbeddedJobsTest extends AbstractJobsTest {
   EmbeddedJobsTest() {
-    super(Door.EMBEDDED);
+    super(ConnectionMode.EMBEDDED);
   }
 
   @Test

@@ -16,7 +16,7 @@ import dev.millrace.home.config.ConfigReader;
 import dev.millrace.home.config.NodeConfig;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
-import dev.millrace.model.catalog.FormerName;
+import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.node.EmbeddedNode;
 import dev.millrace.node.NodeInternals;
 import dev.millrace.node.fixture.Content;
@@ -229,7 +229,7 @@ final class BackupRecoveryTest {
       var pages = new PageReader(index);
       return repository.snapshots().choose(Optional.empty()).general().stream()
           .flatMap(page -> pages.ids(page).orElseThrow().stream())
-          .mapToInt(index::sealedBytes)
+          .mapToInt(index::encryptedBytes)
           .sum();
     }
   }
@@ -251,16 +251,16 @@ final class BackupRecoveryTest {
     assertThat(shell.ok("ls -r --versions lab --home new")).isEmpty();
     assertThat(shell.ok("backup get usb lab/study/ -o old --snapshot " + before))
         .contains("got 2 files");
-    assertThat(formerNames("new")).hasSize(2).isEqualTo(formerNames("home"));
+    assertThat(moves("new")).hasSize(2).isEqualTo(moves("home"));
   }
 
-  private List<FormerName> formerNames(String name) {
+  private List<MoveRecord> moves(String name) {
     var ids = new IdSource(Clock.system(), new SecureRandom());
     try (Home home = NodeInternals.ownHome(temp.resolve(name), NodeAccess.LockTimeout.none());
         var catalog =
             RaftCatalog.open(
                 CatalogConfig.embedded(home.catalog(), home.node(), Clock.system(), ids))) {
-      return FormerName.leaving(catalog::query, new KeyScope(new BucketName("lab"), "study/"))
+      return MoveRecord.movesFrom(catalog::query, new KeyScope(new BucketName("lab"), "study/"))
           .toList();
     }
   }

@@ -22,7 +22,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.RecordChange;
-import dev.millrace.monitoring.backup.BackupRemains;
+import dev.millrace.monitoring.backup.BackupWithErasedData;
 import dev.millrace.node.EmbeddedNode;
 import dev.millrace.node.NodeInternals;
 import dev.millrace.node.fixture.Content;
@@ -214,10 +214,10 @@ final class BackupTest {
         .contains(
             "the snapshots in " + temp.resolve("usb"), "it can still be restored from the backups");
     long erasedMillis = Clock.system().currentMillis();
-    Supplier<List<BackupRemains>> remains =
-        () -> withCatalog("home", it -> BackupRemains.of(it, erasedMillis));
+    Supplier<List<BackupWithErasedData>> erasedData =
+        () -> withCatalog("home", it -> BackupWithErasedData.of(it, erasedMillis));
     shell.snapshot();
-    assertThat(remains.get()).hasSize(1);
+    assertThat(erasedData.get()).hasSize(1);
 
     shell.ok("backup get usb lab/ -o out" + first);
     assertThat(shell.files("out").toString()).contains("large").doesNotContain("meier", "sorted");
@@ -227,7 +227,7 @@ final class BackupTest {
         .contains("large")
         .doesNotContain("meier", "sorted");
     shell.ok("backup prune --keep 1y");
-    assertThat(remains.get()).isEmpty();
+    assertThat(erasedData.get()).isEmpty();
   }
 
   @Tag("full")

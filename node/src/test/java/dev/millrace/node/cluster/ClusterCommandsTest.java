@@ -25,7 +25,7 @@ import dev.millrace.model.cluster.Partitions;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Redundancy;
 import dev.millrace.model.cluster.Role;
-import dev.millrace.net.Term;
+import dev.millrace.net.LeadershipTerm;
 import dev.millrace.node.Closer;
 import dev.millrace.node.EmbeddedNode;
 import dev.millrace.node.HomeAccess;
@@ -83,7 +83,7 @@ final class ClusterCommandsTest {
       node.port().serveApi(apis.getLast());
     }
     LoopbackCluster.Node first = nodes.getFirst();
-    Term term = new MemoryTerm(catalog);
+    LeadershipTerm term = new MemoryTerm(catalog);
     duties = new ScriptedLeader(cluster.members(), first.view());
     MonitorController monitors =
         closer.add(new MonitorController(term, first.view(), first.procedures(), Clock.system()));

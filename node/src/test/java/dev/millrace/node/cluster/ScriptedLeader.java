@@ -4,9 +4,9 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
-import dev.millrace.cluster.Copies;
 import dev.millrace.cluster.Credentials;
 import dev.millrace.cluster.MemberRegistry;
+import dev.millrace.cluster.RedundancyControl;
 import dev.millrace.model.DiskId;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.Endpoint;
@@ -41,7 +41,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /// The duties of a leading master over a map in memory. Every change is done at once.
-final class ScriptedLeader implements MemberRegistry, Voters, Copies {
+final class ScriptedLeader implements MemberRegistry, Voters, RedundancyControl {
   final List<Problem> problems = new CopyOnWriteArrayList<>();
   final Map<NodeId, Integer> formats = new ConcurrentHashMap<>();
   volatile Redundancy ledger =
@@ -123,10 +123,10 @@ final class ScriptedLeader implements MemberRegistry, Voters, Copies {
 
   @Override
   public List<MasterStatus> list() {
-    return view.map().with(Role.MASTER).stream().map(this::seat).toList();
+    return view.map().with(Role.MASTER).stream().map(this::voter).toList();
   }
 
-  private MasterStatus seat(Member member) {
+  private MasterStatus voter(Member member) {
     Master master =
         new Master(
             new MasterId(member.id(), 1), new Endpoint("raft", 7302), member.addresses().data());

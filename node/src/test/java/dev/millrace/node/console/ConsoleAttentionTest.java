@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.analyses.AnalysisRecords;
 import dev.millrace.analyses.FileAnalyses;
-import dev.millrace.analyses.OpenFindings;
 import dev.millrace.analyses.RecordingResults;
 import dev.millrace.analyses.Reviewer;
+import dev.millrace.analyses.UnreviewedAnalyses;
 import dev.millrace.analysis.run.Analyses;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
@@ -466,7 +466,8 @@ final class ConsoleAttentionTest {
     var byRecording =
         new RecordingResults(byFile, views, service.guard(), service.audit(), console.node());
     var findings =
-        new OpenFindings(byFile, reviewer(catalog), byRecording, service.guard(), service.audit());
+        new UnreviewedAnalyses(
+            byFile, reviewer(catalog), byRecording, service.guard(), service.audit());
     assertThat(findings.list(caller(name), Set.of()).items()).hasSize(1);
     return count.get();
   }

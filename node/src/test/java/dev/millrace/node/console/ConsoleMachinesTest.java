@@ -62,7 +62,7 @@ final class ConsoleMachinesTest {
             .replace("millrace_node_lost", "");
     try (var console = new ConsoleNode(home)) {
       ConsoleUser admin = console.add("ada", Role.ADMINISTRATOR);
-      console.server().answeredS3("GetObject", 200);
+      console.server().recordS3Response("GetObject", 200);
       String scrape =
           Await.until(
               "a sample", () -> admin.get("/metrics").body(), it -> it.contains("cpu_ratio"));

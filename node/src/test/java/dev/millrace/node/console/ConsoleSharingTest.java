@@ -257,7 +257,7 @@ final class ConsoleSharingTest {
             LinkOperations.CHANGE_LINK,
             new LinkOperations.ChangeLink(
                 link.id(), Optional.of(0L), Optional.empty(), Optional.empty()));
-    assertThat(new FileLinks(console.node().catalog()).giving(JANE, Long.MAX_VALUE))
+    assertThat(new FileLinks(console.node().catalog()).describeActiveLinks(JANE, Long.MAX_VALUE))
         .containsKey(new KeyScope(JANE, "t1"));
   }
 

@@ -2,7 +2,7 @@ package dev.millrace.node.erase;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.balancer.Retention;
+import dev.millrace.balancer.JobCleanup;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Id128;
 import dev.millrace.client.MultipartUpload;
@@ -29,7 +29,7 @@ import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.node.EmbeddedNode;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.records.Records;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -188,7 +188,10 @@ final class EraseModelTest {
   @Test
   void aResultWithUnknownInputsIsNamedAndNeverDestroyed() {
     Stored stored =
-        new Versions(node.catalog()).find(Lab.ref("lab/out/baker")).orElseThrow().stored();
+        new UncheckedVersionLookup(node.catalog())
+            .find(Lab.ref("lab/out/baker"))
+            .orElseThrow()
+            .stored();
     var id = new Id128(1, 2);
     node.catalog()
         .execute(
@@ -312,8 +315,8 @@ final class EraseModelTest {
         model.remove(file);
       }
     }
-    var retention = new Retention(node.catalog(), Clock.system(), Duration.ZERO);
-    while (retention.step(true).jobs() > 0) {
+    var cleanup = new JobCleanup(node.catalog(), Clock.system(), Duration.ZERO);
+    while (cleanup.step(true).jobs() > 0) {
       story.add("expired");
     }
   }

@@ -23,7 +23,7 @@ import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
-import dev.millrace.model.catalog.FormerName;
+import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.node.EmbeddedNode;
 import dev.millrace.node.console.ConsoleNode;
 import dev.millrace.node.console.ConsoleUser;
@@ -84,7 +84,7 @@ final class EraseMovedFilesTest {
     assertThat(erase(node, "lab/1/adams/", Group.OWN).complete()).isTrue();
     assertThat(holding(node, "ADAMS1")).isEmpty();
     assertThat(holding(node, "OTHER1")).hasSize(2);
-    assertThat(FormerName.leaving(node.catalog()::query, scope("lab/1/")))
+    assertThat(MoveRecord.movesFrom(node.catalog()::query, scope("lab/1/")))
         .extracting(it -> it.from().path())
         .containsExactly("1/out/1/other");
   }

@@ -19,7 +19,7 @@ import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.node.fixture.Lab;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -93,7 +93,7 @@ public final class Erasing {
         .flatMap(names -> names)
         .filter(bucket -> !bucket.equals(BucketName.CATALOG))
         .flatMap(bucket ->
-            Versions.unlessMissing(
+            UncheckedVersionLookup.unlessMissing(
                     () -> files.list(new ListRequest(bucket, "", "", true, Optional.empty(), 1000)))
                 .stream()
                 .flatMap(page -> page.entries().stream())

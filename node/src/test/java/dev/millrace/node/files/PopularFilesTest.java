@@ -31,7 +31,7 @@ import dev.millrace.content.LinkNodes;
 import dev.millrace.content.PopularReads;
 import dev.millrace.content.SharedReads;
 import dev.millrace.facade.FrontendService;
-import dev.millrace.files.retention.Requests;
+import dev.millrace.files.retention.DownloadCounter;
 import dev.millrace.gateway.ApiServer;
 import dev.millrace.http.client.TlsChoice;
 import dev.millrace.model.BucketName;
@@ -58,7 +58,7 @@ import dev.millrace.testkit.LoopbackCluster;
 import dev.millrace.testkit.MemoryChunks;
 import dev.millrace.testkit.SettableClock;
 import dev.millrace.testkit.TestKeys;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.access.PartCalls;
 import dev.millrace.worker.executable.PlainSandbox;
 import java.io.ByteArrayInputStream;
@@ -106,7 +106,7 @@ final class PopularFilesTest {
       new PopularFiles(cluster.catalog, cluster.master.view(), cluster.master.peers(), clock);
   private final PopularReads reads =
       new PopularReads(cluster.files, cluster.content, cluster.nodes, cluster.gateway.peers());
-  private volatile PartCache.Room room = new PartCache.Room(PLENTY, PLENTY);
+  private volatile PartCache.Capacity capacity = new PartCache.Capacity(PLENTY, PLENTY);
   private final SettableClock linkClock = new SettableClock(Clock.system().currentMillis());
   private volatile Runnable afterPlanning = () -> {};
   private Millrace owner;
@@ -148,7 +148,7 @@ final class PopularFilesTest {
     for (ChunkCluster.Store store : cluster.stores) {
       LoopbackCluster.Node node = store.node();
       PartCache cache =
-          new PartCache(temp.resolve("cache").resolve(node.id().toString()), () -> room, clock);
+          new PartCache(temp.resolve("cache").resolve(node.id().toString()), () -> capacity, clock);
       caches.put(node.id(), cache);
       closer.add(node.procedures().serve(PartCalls.CACHE, (_, parts) -> cache.want(parts)));
       var chunks = new CachingChunks(store.chunks(), cache);
@@ -175,7 +175,7 @@ final class PopularFilesTest {
             cluster.ids,
             linkClock,
             () -> Optional.of("http://127.0.0.1:" + port),
-            new Requests(cluster.catalog, linkClock, Duration.ofDays(7)));
+            new DownloadCounter(cluster.catalog, linkClock, Duration.ofDays(7)));
     FrontendService service =
         closer.add(new FrontendService(parts, new WatchedReads(), new Duties(clock)));
     BearerToken token = BearerToken.random();
@@ -356,11 +356,11 @@ final class PopularFilesTest {
   void partsGoWithTheFileTheInterestTheLeaderOrTheSpace() throws IOException {
     List<Runnable> ends =
         List.of(
-            () -> room = new PartCache.Room(PLENTY, -1),
+            () -> capacity = new PartCache.Capacity(PLENTY, -1),
             () -> clock.advanceMillis(PopularFiles.IDLE_TIMEOUT.toMillis()),
             () -> cluster.files.delete(LAB, KEY, Optional.empty()));
     for (Runnable end : ends) {
-      room = new PartCache.Room(3L << 20, PLENTY);
+      capacity = new PartCache.Capacity(3L << 20, PLENTY);
       spread();
       assertThat(cached()).hasSize(6);
       end.run();
@@ -386,7 +386,7 @@ final class PopularFilesTest {
     assertThat(chunks.stat(ChunkContext.of(0), chunk)).isEmpty();
 
     MemoryChunks volumes = store(true).chunks();
-    SealedChunk whole = volumes.readWhole(ChunkContext.of(0), chunk).orElseThrow();
+    EncryptedChunk whole = volumes.readWhole(ChunkContext.of(0), chunk).orElseThrow();
     long epoch =
         cluster.catalog.query(new CatalogQuery.GetVolume(chunk.volume())).orElseThrow().epoch();
     volumes.failNextPut(ErrorCode.DISK_FULL);

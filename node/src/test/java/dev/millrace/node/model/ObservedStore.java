@@ -24,7 +24,7 @@ import dev.millrace.model.VersionId;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.node.s3.AbstractS3LabTest;
 import dev.millrace.node.s3.S3Requests;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -113,7 +113,7 @@ final class ObservedStore {
   }
 
   private List<Listed> versions(String bucket) {
-    return new Versions(node.node().catalog())
+    return new UncheckedVersionLookup(node.node().catalog())
         .list(driver.scope(bucket), true, Optional.empty())
         .filter(it -> !it.deleteMarker() && !it.folderMarker())
         .toList();

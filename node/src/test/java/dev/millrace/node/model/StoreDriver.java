@@ -67,7 +67,7 @@ import dev.millrace.node.model.StoreStep.Sweep;
 import dev.millrace.node.model.StoreStep.Via;
 import dev.millrace.node.model.StoreStep.Wait;
 import dev.millrace.node.rules.RulesTest;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -540,7 +540,7 @@ final class StoreDriver implements AutoCloseable {
     }
     for (KeyScope bucket :
         Stream.of(WARD, PLAIN, VAULT, RESULTS, DERIVED).map(this::scope).toList()) {
-      new Versions(node.node().catalog())
+      new UncheckedVersionLookup(node.node().catalog())
           .list(bucket, true, Optional.empty())
           .toList()
           .forEach(it ->

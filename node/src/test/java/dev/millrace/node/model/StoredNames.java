@@ -7,7 +7,7 @@ import dev.millrace.node.model.KindFates.Fate;
 import dev.millrace.node.model.StoreStep.Depart;
 import dev.millrace.node.model.StoreStep.Erase;
 import dev.millrace.node.model.StoreStep.Move;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -58,6 +58,6 @@ final class StoredNames {
   }
 
   private boolean isVacant(String path) {
-    return new Versions(node.node().catalog()).isVacant(driver.scope(path));
+    return new UncheckedVersionLookup(node.node().catalog()).isVacant(driver.scope(path));
   }
 }

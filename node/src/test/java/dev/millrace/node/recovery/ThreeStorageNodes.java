@@ -7,8 +7,8 @@ import dev.millrace.client.Files;
 import dev.millrace.cluster.MemberRegistry;
 import dev.millrace.cluster.volume.RepairSettings;
 import dev.millrace.cluster.volume.VolumeController;
+import dev.millrace.content.EncryptedContentStore;
 import dev.millrace.content.LocalFiles;
-import dev.millrace.content.SealedContentStore;
 import dev.millrace.home.Home;
 import dev.millrace.home.config.ConfigReader;
 import dev.millrace.model.NodeId;
@@ -37,7 +37,7 @@ import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.MemoryTerm;
 import dev.millrace.testkit.TestKeys;
 import dev.millrace.volumes.Disks;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -122,8 +122,8 @@ final class ThreeStorageNodes implements DamagedStoreTest.Store, MemberRegistry 
     var _ = settled();
     return new LocalFiles(
         catalog,
-        new SealedContentStore(
-            catalog, nodes, started, keys, ids, Clock.system(), SealedContentStore.newPool()),
+        new EncryptedContentStore(
+            catalog, nodes, started, keys, ids, Clock.system(), EncryptedContentStore.newPool()),
         started,
         ids,
         _ -> {});

@@ -26,7 +26,7 @@ import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.monitoring.FeatureAlerts;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.records.Kind;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.rules.RuleRecords;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -126,7 +126,7 @@ public abstract class AbstractRulesTest {
 
   /// The files that are not deleted.
   public List<String> files(String folder) {
-    return new Versions(lab.node().catalog())
+    return new UncheckedVersionLookup(lab.node().catalog())
         .current(new KeyScope(bucket, folder))
         .map(it -> it.key().value())
         .toList();
@@ -186,7 +186,7 @@ public abstract class AbstractRulesTest {
   }
 
   List<String> versions(String folder) {
-    return new Versions(lab.node().catalog())
+    return new UncheckedVersionLookup(lab.node().catalog())
         .list(new KeyScope(bucket, folder), true, Optional.empty())
         .map(it -> it.key().value())
         .toList();

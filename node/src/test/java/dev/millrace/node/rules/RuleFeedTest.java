@@ -8,14 +8,14 @@ import dev.millrace.client.operation.RuleOperations.RuleDefinition;
 import dev.millrace.client.operation.RuleOperations.RuleName;
 import dev.millrace.client.operation.RuleOperations.RuleState;
 import dev.millrace.client.operation.RuleOperations.RuleStatus;
-import dev.millrace.cluster.alert.AlertDuty;
+import dev.millrace.cluster.alert.AlertNotifier;
 import dev.millrace.cluster.alert.Webhook;
 import dev.millrace.cluster.alert.WebhookFormat;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Program;
 import dev.millrace.node.fixture.Lab;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.feed.Feed;
 import java.net.URI;
 import java.util.List;
@@ -38,15 +38,15 @@ final class RuleFeedTest extends AbstractFeedTest {
   @Test
   void theAlertOfAFailingFileReachesTheWebhook() {
     add("decompress");
-    var duty =
-        new AlertDuty(
+    var alertNotifier =
+        new AlertNotifier(
             lab.node().catalog(),
             new Webhook(URI.create(receiver.url()), WebhookFormat.SLACK, _ -> Optional.empty()),
             alerts());
-    IntStream.range(0, AlertDuty.STEPS).forEach(_ -> duty.step());
+    IntStream.range(0, AlertNotifier.STEPS).forEach(_ -> alertNotifier.step());
     delete(name + "/in/a");
     settle();
-    IntStream.range(0, AlertDuty.STEPS).forEach(_ -> duty.step());
+    IntStream.range(0, AlertNotifier.STEPS).forEach(_ -> alertNotifier.step());
 
     assertThat(receiver.values("state")).containsExactly("firing", "resolved");
     assertThat(receiver.values("text")).allMatch(text -> text.contains(name + "/in/a"));
@@ -132,7 +132,7 @@ final class RuleFeedTest extends AbstractFeedTest {
 
   /// The path of each version.
   private List<String> outputs() {
-    return new Versions(lab.node().catalog())
+    return new UncheckedVersionLookup(lab.node().catalog())
         .list(new KeyScope(Lab.LAB, name + "/"), true, Optional.empty())
         .filter(it -> !it.deleteMarker())
         .map(it -> it.key().value().substring(name.length() + 1))

@@ -35,7 +35,7 @@ import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.net.Catalog;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.records.Records;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.testkit.TestCommands;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -362,7 +362,7 @@ final class RuleMovesTest extends AbstractRulesTest {
 
     assertThat(rows("out/cohort.csv")).containsExactly("moved/done/baker baker.csv");
     assertThat(
-            new Versions(lab.node().catalog())
+            new UncheckedVersionLookup(lab.node().catalog())
                 .list(new KeyScope(bucket, ""), true, Optional.empty()))
         .filteredOn(it -> !it.deleteMarker() && it.key().value().endsWith(".csv"))
         .extracting(it -> it.key() + Lab.get(lab.node(), it.in(bucket)))

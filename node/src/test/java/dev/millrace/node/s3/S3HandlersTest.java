@@ -13,8 +13,8 @@ import dev.millrace.http.Exchange;
 import dev.millrace.http.HttpConfig;
 import dev.millrace.http.HttpLimits;
 import dev.millrace.http.HttpServer;
-import dev.millrace.http.Proxies;
 import dev.millrace.http.Response;
+import dev.millrace.http.TrustedProxies;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
@@ -74,7 +74,7 @@ final class S3HandlersTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Proxies.NONE,
+                TrustedProxies.NONE,
                 HttpLimits.standard()),
             this::serve,
             (status, _, _) -> new Response(status, Map.of(), new byte[0]),
@@ -103,7 +103,7 @@ final class S3HandlersTest {
     S3Exception failure;
     try {
       handler.accept(call);
-      call.answer(200);
+      call.respond(200);
       return;
     } catch (S3Exception e) {
       failure = e;

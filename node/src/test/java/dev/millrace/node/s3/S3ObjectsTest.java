@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What is stored through S3, and what the other front doors see of it. Each test has its buckets.
+/// What is stored through S3, and what the other frontends see of it. Each test has its buckets.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class S3ObjectsTest {
   private static final String LARGE = "0123456789abcdef".repeat(5 << 16);

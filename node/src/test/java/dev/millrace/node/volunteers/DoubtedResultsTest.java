@@ -14,7 +14,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.VolunteerUse;
-import dev.millrace.model.task.Verdict;
+import dev.millrace.model.task.VolunteerVerdict;
 import dev.millrace.node.HomeAccess;
 import dev.millrace.program.Instructions;
 import dev.millrace.rights.volunteers.VolunteerRecords;
@@ -53,7 +53,9 @@ final class DoubtedResultsTest {
       assertThat(lab.node.admin().ledger(true).healthy()).isTrue();
 
       VolunteerRecords records = lab.node.service().volunteers().records();
-      records.record(List.of(new Verdict(records.authenticate(token).id(), Verdict.Kind.WRONG)));
+      records.record(
+          List.of(
+              new VolunteerVerdict(records.authenticate(token).id(), VolunteerVerdict.Kind.WRONG)));
       lab.node.call(VolunteerOperations.REVOKE_VOLUNTEER, new VolunteerOperations.Name("pc"));
     }
     run(0, "mv mr://lab/out mr://lab/renamed");

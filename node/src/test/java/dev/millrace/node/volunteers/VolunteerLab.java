@@ -26,8 +26,8 @@ import dev.millrace.model.Program;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.VolunteerLimits;
 import dev.millrace.model.VolunteerUse;
-import dev.millrace.model.task.Reputation;
-import dev.millrace.model.task.Verdict;
+import dev.millrace.model.task.VolunteerReputation;
+import dev.millrace.model.task.VolunteerVerdict;
 import dev.millrace.node.Closer;
 import dev.millrace.node.EmbeddedNode;
 import dev.millrace.node.NodeInternals;
@@ -98,8 +98,8 @@ final class VolunteerLab implements AutoCloseable {
     VolunteerRecords records = node.service().volunteers().records();
     records.record(
         Collections.nCopies(
-            Reputation.TRUSTED_AFTER,
-            new Verdict(records.authenticate(token).id(), Verdict.Kind.AGREED)));
+            VolunteerReputation.TRUSTED_AFTER,
+            new VolunteerVerdict(records.authenticate(token).id(), VolunteerVerdict.Kind.AGREED)));
     return token;
   }
 

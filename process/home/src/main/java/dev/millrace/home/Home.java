@@ -113,7 +113,7 @@ public final class Home implements AutoCloseable {
 
   private static Home locked(Path folder, HomeLock lock, IdSource ids) {
     try {
-      HomeRights.checkHome(folder);
+      HomePermissions.checkHome(folder);
       Home home = read(folder, lock, ids);
       RunningNode.forgetDead(folder);
       return home;

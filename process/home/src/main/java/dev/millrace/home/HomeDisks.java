@@ -88,7 +88,7 @@ public final class HomeDisks {
   /// Returns the folder for a new disk, creating it if necessary.
   ///
   /// @throws MillraceException INVALID_ARGUMENT if the current user can't write to it
-  public static Path made(String path) {
+  public static Path createFolder(String path) {
     Path folder = checked(path);
     try {
       Files.createDirectories(folder);

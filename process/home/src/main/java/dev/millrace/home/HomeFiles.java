@@ -56,7 +56,7 @@ public final class HomeFiles {
     String reason = reason(e);
     SystemError error = SystemError.of(e);
     if (error == SystemError.PERMISSION_DENIED) {
-      return HomeRights.denied(file, e);
+      return HomePermissions.denied(file, e);
     }
     if (error == SystemError.READ_ONLY) {
       return new MillraceException(

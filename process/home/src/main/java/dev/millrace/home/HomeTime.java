@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The clock that decides when data in a home expires. It returns the earlier of the node's clock
-/// and the [SettledTime], and saves its state so that a restart can't hide a clock jump.
+/// and the [JumpProtectedTime], and saves its state so that a restart can't hide a clock jump.
 ///
 /// For example, a machine is shut down on 1 March and boots with its clock at 8 March. Either a
 /// week has passed or the clock is wrong, so this clock resumes from 1 March. After running for a
@@ -45,7 +45,7 @@ public final class HomeTime implements Clock {
           "daily N\nsettled N\nahead N\n(?:seen N N N (\\S+) N\n)?".replace("N", "(-?\\d{1,18})"));
   private static final Uptime UNKNOWN = new Uptime("unknown", 0);
 
-  private record State(long dailyMillis, SettledTime time, Uptime uptime) {}
+  private record State(long dailyMillis, JumpProtectedTime time, Uptime uptime) {}
 
   private final Path file;
   private final Clock clock;
@@ -102,15 +102,15 @@ public final class HomeTime implements Clock {
   }
 
   /// Reads the clock, without touching the disk.
-  SettledTime now() {
+  JumpProtectedTime now() {
     return observe().time();
   }
 
   private synchronized State observe() {
     Uptime uptime = clock.uptime();
     long now = clock.currentMillis();
-    State before = state == null ? new State(now, SettledTime.of(now, now), uptime) : state;
-    SettledTime time = before.time().at(now, uptime.since(before.uptime()));
+    State before = state == null ? new State(now, JumpProtectedTime.of(now, now), uptime) : state;
+    JumpProtectedTime time = before.time().at(now, uptime.since(before.uptime()));
     state = new State(Math.min(before.dailyMillis(), time.latestMillis()), time, uptime);
     return state;
   }
@@ -128,12 +128,13 @@ public final class HomeTime implements Clock {
 
   private static boolean differs(State saved, State now) {
     return saved.dailyMillis() != now.dailyMillis()
-        || Math.abs(saved.time().jumpMillis() - now.time().jumpMillis()) > SettledTime.JITTER_MILLIS
+        || Math.abs(saved.time().jumpMillis() - now.time().jumpMillis())
+            > JumpProtectedTime.JITTER_MILLIS
         || now.uptime().since(saved.uptime()).orElse(SAVED_MILLIS) >= SAVED_MILLIS;
   }
 
   private String text(State now) {
-    SettledTime time = now.time();
+    JumpProtectedTime time = now.time();
     long aheadMillis = time.jumpMillis() > 0 ? time.settledMillis() + time.jumpMillis() : 0;
     String text =
         "daily %s\nsettled %s\nahead %s\n"
@@ -165,16 +166,18 @@ public final class HomeTime implements Clock {
     long settled = number.applyAsLong(2);
     return form.group(4) == null
         ? new State(
-            daily, SettledTime.of(settled, Math.max(settled, number.applyAsLong(3))), UNKNOWN)
+            daily, JumpProtectedTime.of(settled, Math.max(settled, number.applyAsLong(3))), UNKNOWN)
         : new State(
             daily,
-            new SettledTime(
+            new JumpProtectedTime(
                 settled, number.applyAsLong(4), number.applyAsLong(5), number.applyAsLong(6)),
             new Uptime(form.group(7), number.applyAsLong(8)));
   }
 
   private static @Nullable State ofOwnTime(Path file) {
     long modified = file.toFile().lastModified();
-    return modified == 0 ? null : new State(modified, SettledTime.of(modified, modified), UNKNOWN);
+    return modified == 0
+        ? null
+        : new State(modified, JumpProtectedTime.of(modified, modified), UNKNOWN);
   }
 }

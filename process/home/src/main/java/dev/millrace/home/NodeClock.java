@@ -44,7 +44,7 @@ public final class NodeClock implements Clock {
 
   @Override
   public long earliestMillis() {
-    SettledTime time = homeTime.now();
+    JumpProtectedTime time = homeTime.now();
     return vote.filter(ClockVote::confirmed)
         .map(it -> Math.min(it.millisAt(nanoTime()), time.clockMillis()))
         .orElseGet(time::earliestMillis);
@@ -52,7 +52,7 @@ public final class NodeClock implements Clock {
 
   @Override
   public long latestMillis() {
-    SettledTime time = homeTime.now();
+    JumpProtectedTime time = homeTime.now();
     return vote.filter(ClockVote::confirmed).isPresent() ? time.clockMillis() : time.latestMillis();
   }
 

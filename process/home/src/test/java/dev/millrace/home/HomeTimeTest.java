@@ -46,7 +46,7 @@ final class HomeTimeTest {
   void theTrueTimeIsWithinTheBoundsWhileNoErrorLasts() {
     var random = new SplittableRandom(Seeds.seed("jumps"));
     long truth = START;
-    SettledTime time = SettledTime.of(truth, truth);
+    JumpProtectedTime time = JumpProtectedTime.of(truth, truth);
     for (int round = 0; round < Seeds.rounds(5000); round++) {
       // An episode of up to five jumps, each of more than an hour, ends within an hour.
       for (int left = random.nextInt(6); left >= 0; left--) {
@@ -57,7 +57,7 @@ final class HomeTimeTest {
         time = time.at(truth + error, OptionalLong.of(passed));
         assertThat(truth).isBetween(time.earliestMillis(), time.latestMillis());
       }
-      assertThat(time).isEqualTo(SettledTime.of(truth, truth));
+      assertThat(time).isEqualTo(JumpProtectedTime.of(truth, truth));
     }
   }
 

@@ -55,8 +55,8 @@ record Launcher(String script, Map<String, String> variables, Map<String, String
     return words;
   }
 
-  /// Starts the node of a home. Fails as [Output#start].
+  /// Starts the node of a home. Fails as [ProcessOutputLog#start].
   ProcessHandle up(Path home, List<String> options) {
-    return new Output(home).start(command("up", home, options), variables).toHandle();
+    return new ProcessOutputLog(home).start(command("up", home, options), variables).toHandle();
   }
 }

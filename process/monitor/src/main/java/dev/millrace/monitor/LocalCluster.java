@@ -205,7 +205,7 @@ final class LocalCluster {
   private Optional<String> whyNoMasterRuns() {
     List<String> reasons =
         nodes.keySet().stream()
-            .flatMap(home -> new Output(home).lastReason("master-down").stream())
+            .flatMap(home -> new ProcessOutputLog(home).lastReason("master-down").stream())
             .toList();
     return 2 * reasons.size() > request.masters()
         ? Optional.of(reasons.getFirst())
@@ -228,7 +228,7 @@ final class LocalCluster {
   }
 
   private static MillraceException ended(Path folder) {
-    Output output = new Output(folder);
+    ProcessOutputLog output = new ProcessOutputLog(folder);
     return new MillraceException(
         ErrorCode.CONFIGURATION,
         "%s: its process exited with \"%s\": see %s"

@@ -83,7 +83,7 @@ final class LocalProcesses implements AutoCloseable {
   /// Starts a node that waits for a token on its standard input.
   Process startJoiner(Path home) {
     List<String> options = List.of("--label", "machine=" + machine(home), "--join-stdin");
-    return new Output(home)
+    return new ProcessOutputLog(home)
         .start(
             launcher.command("up", home, options),
             launcher.variables(),
@@ -94,7 +94,7 @@ final class LocalProcesses implements AutoCloseable {
   /// the monitor.
   ProcessHandle startMonitor(String machine) {
     Path home = folder.resolve(machine);
-    Output output = new Output(monitorFolder(machine));
+    ProcessOutputLog output = new ProcessOutputLog(monitorFolder(machine));
     List<String> arguments =
         new ArrayList<>(List.of("--restart", request.restart() ? "always" : "never"));
     homes().stream()

@@ -107,27 +107,27 @@ final class Monitor {
       throw failed;
     }
     nodes.forEach(node -> node.step(clock.nanoTime()));
-    new Output(folder).bound();
+    new ProcessOutputLog(folder).bound();
   }
 
   private void report(ShutdownSignal shutdown) {
-    Optional<Siblings.Restart> restart =
+    Optional<PeerMonitors.Restart> restart =
         request.restart()
             ? config
                 .restartCommand()
-                .map(command -> new RestartCommand(command, new Output(folder)))
+                .map(command -> new RestartCommand(command, new ProcessOutputLog(folder)))
             : Optional.empty();
     try (LeaderClient leader = new LeaderClient(request.nodes(), clock)) {
-      Siblings siblings = new Siblings(leader, restart, startedUnder, clock);
+      PeerMonitors peerMonitors = new PeerMonitors(leader, restart, startedUnder, clock);
       long pid = ProcessHandle.current().pid();
       repeat(
           shutdown,
           CALLS_EVERY,
           () ->
-              siblings.step(
+              peerMonitors.step(
                   new ProcessTable(pid, nodes.stream().map(WatchedNode::entry).toList())));
       if (failure == null) {
-        siblings.leave();
+        peerMonitors.leave();
       }
     }
   }

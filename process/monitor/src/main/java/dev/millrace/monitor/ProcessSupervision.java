@@ -39,7 +39,7 @@ public final class ProcessSupervision implements Supervision {
   @Override
   public void monitor(MonitorRequest request, Terminal terminal) {
     Monitor monitor = new Monitor(request, terminal.context(), clock);
-    alone(request.home(), Monitor.NAME, terminal, monitor::run);
+    runExclusively(request.home(), Monitor.NAME, terminal, monitor::run);
   }
 
   @Override
@@ -49,7 +49,7 @@ public final class ProcessSupervision implements Supervision {
       Consumer<String> told,
       Consumer<List<LocalNode>> ready) {
     LocalCluster.check(request);
-    alone(
+    runExclusively(
         request.home(),
         LocalProcesses.NAME,
         terminal,
@@ -63,7 +63,7 @@ public final class ProcessSupervision implements Supervision {
   @Override
   public int detach(Path home, List<String> options, Terminal terminal, StopSignal stop) {
     Login.requireNone(home);
-    return new Detached(home, terminal).start(options, stop);
+    return new BackgroundNodeStarter(home, terminal).start(options, stop);
   }
 
   @Override
@@ -107,7 +107,7 @@ public final class ProcessSupervision implements Supervision {
 
   /// Runs a command while holding the lock of its folder in the home, so that only one instance
   /// runs.
-  private static void alone(
+  private static void runExclusively(
       Path home, String command, Terminal terminal, Consumer<ShutdownSignal> action) {
     Login.requireNone(home);
     HomeFolderCheck.prepare(

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /// Restarts the monitor of another machine by running the shell command in
 /// `monitor.restart-command`.
-record RestartCommand(String command, Output output) implements Siblings.Restart {
+record RestartCommand(String command, ProcessOutputLog output) implements PeerMonitors.Restart {
   /// The environment variable with the restart lease's epoch, which the new monitor presents to the
   /// leader.
   static final String LEASE = "MILLRACE_LEASE";

@@ -18,7 +18,7 @@ final class WatchedNode {
   private static final Logger LOG = LoggerFactory.getLogger(WatchedNode.class);
 
   private final Path home;
-  private final Output output;
+  private final ProcessOutputLog output;
   private final Supplier<ProcessHandle> starter;
 
   @GuardedBy("this")
@@ -39,7 +39,7 @@ final class WatchedNode {
   /// @param restart false to only adopt running processes, and never start one
   WatchedNode(Path home, Supplier<ProcessHandle> starter, boolean restart) {
     this.home = home;
-    this.output = new Output(home);
+    this.output = new ProcessOutputLog(home);
     this.starter = starter;
     this.restart = restart;
   }

@@ -3,9 +3,9 @@
 ///
 /// Start with [ProcessSupervision], the entry point for these commands. A [Monitor] polls each
 /// [WatchedNode] and restarts it according to a [RestartPolicy]. It also reports to the leader
-/// through [Siblings], which restarts unresponsive monitors on other machines, and adds gateways on
-/// demand through [ExtraGateways]. [LocalCluster] starts the nodes and monitors of `millrace
-/// local`.
+/// through [PeerMonitors], which restarts unresponsive monitors on other machines, and adds
+/// gateways on demand through [ExtraGateways]. [LocalCluster] starts the nodes and monitors of
+/// `millrace local`.
 @NullMarked
 package dev.millrace.monitor;
 

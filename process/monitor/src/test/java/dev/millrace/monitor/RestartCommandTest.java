@@ -22,7 +22,7 @@ final class RestartCommandTest {
   @TempDir Path folder;
 
   private void begin(String command, String machine, String host, Duration atMost) {
-    new RestartCommand(command, new Output(folder))
+    new RestartCommand(command, new ProcessOutputLog(folder))
         .begin(
             new MonitorStatus(machine, host, MonitorStatus.State.SILENT, ProcessTable.UNKNOWN),
             LEASE,

@@ -18,7 +18,7 @@ final class WatchedNodeTest {
   /// Returns a process that has ended already.
   private ProcessHandle run(String script) {
     starts++;
-    return new Output(home)
+    return new ProcessOutputLog(home)
         .start(List.of("/bin/sh", "-c", script), Map.of())
         .onExit()
         .join()
@@ -65,6 +65,6 @@ final class WatchedNodeTest {
     WatchedNode node = new WatchedNode(home, () -> run("seq 300000"), true);
     runFor(node, 1);
     assertThat(node.entry().note()).isEqualTo("last line 300000");
-    assertThat(new Output(home).file()).isEmptyFile();
+    assertThat(new ProcessOutputLog(home).file()).isEmptyFile();
   }
 }

@@ -11,10 +11,10 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.model.catalog.FormerName;
+import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.net.Catalog;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -48,7 +48,7 @@ public record AnalysedFiles(Catalog catalog) {
   /// @param recorded the names of the first inputs according to the analysis record, which also
   ///   tracks renames done by copying
   List<AnalysedFile> of(JobId id, List<Input> recorded) {
-    var versions = new Versions(catalog);
+    var versions = new UncheckedVersionLookup(catalog);
     Optional<Job> job =
         versions.job(id).map(it -> it.reusedFrom().flatMap(versions::job).orElse(it));
     if (job.isEmpty()) {
@@ -66,7 +66,7 @@ public record AnalysedFiles(Catalog catalog) {
         Input named = recorded.get(files.size());
         present = new ObjectRef(named.bucket(), named.key(), input.version());
       } else {
-        present = FormerName.present(catalog::query, input);
+        present = MoveRecord.present(catalog::query, input);
         if (present.equals(input) && !files.isEmpty()) {
           present = following(input, inputs.getFirst(), files.getFirst().version());
         }
@@ -91,7 +91,7 @@ public record AnalysedFiles(Catalog catalog) {
   /// Returns whether any of these files now has different content from what was analysed. A
   /// per-version result is never outdated, and neither is the result of a deleted recording.
   boolean anyReplaced(List<AnalysedFile> files, KeyScope result) {
-    var versions = new Versions(catalog);
+    var versions = new UncheckedVersionLookup(catalog);
     return files.stream()
             .limit(1)
             .flatMap(main -> main.version().version().stream())

@@ -22,7 +22,7 @@ import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Records;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.move.Move;
 import dev.millrace.records.move.MoveParticipant;
 import dev.millrace.records.move.MovedKey;
@@ -36,13 +36,13 @@ import java.util.stream.Stream;
 public final class AnalysisMoves implements MoveParticipant {
   private final FileAnalyses analyses;
   private final Guard rights;
-  private final Versions versions;
+  private final UncheckedVersionLookup versions;
   private final Catalog catalog;
   private final Supplier<Jobs> jobs;
 
   /// @param jobs the job interface, without permission checks
   public AnalysisMoves(Catalog catalog, Guard rights, Supplier<Jobs> jobs) {
-    this.versions = new Versions(catalog);
+    this.versions = new UncheckedVersionLookup(catalog);
     this.catalog = catalog;
     this.jobs = jobs;
     this.analyses = new FileAnalyses(catalog);
@@ -75,17 +75,18 @@ public final class AnalysisMoves implements MoveParticipant {
             .map(job ->
                 "The analysis for %s hasn't finished and will be cancelled. Unless a rule started it, start it again."
                     .formatted(Text.printable(resultOf(job).toString())));
-    return Stream.concat(cancelled, concerned(move).flatMap(it -> obstacle(move, it).stream()))
+    return Stream.concat(
+            cancelled, affectedAnalyses(move).flatMap(it -> leftBehindWarning(move, it).stream()))
         .map(text -> new Effect("analysis", Outcome.STAYS, text))
         .toList();
   }
 
-  private Stream<FileAnalysis> concerned(Move move) {
+  private Stream<FileAnalysis> affectedAnalyses(Move move) {
     return move.sources().stream().flatMap(it -> analyses.within(it).stream()).distinct();
   }
 
   /// Returns a warning if an analysis result may stay behind when its file is moved.
-  private Optional<String> obstacle(Move move, FileAnalysis analysis) {
+  private Optional<String> leftBehindWarning(Move move, FileAnalysis analysis) {
     KeyScope result = analysis.result();
     if (move.target(analysis.mainFile()).filter(to -> !isSkipped(move, to)).isEmpty()
         || !hasFiles(result)) {
@@ -137,14 +138,14 @@ public final class AnalysisMoves implements MoveParticipant {
         .filter(it -> !hasFiles(KeyScope.of(to.bucket(), it.key()).moved(to, from)))
         .forEach(it -> {
           var _ =
-              Versions.unlessMissing(() ->
+              UncheckedVersionLookup.unlessMissing(() ->
                   rights.files(caller).delete(to.bucket(), it.key(), Optional.of(it.version())));
         });
   }
 
   /// Predicts no effects, because a rule moves a result only after its job has finished.
   @Override
-  public List<Effect> foresee(Move consequence) {
+  public List<Effect> predict(Move consequence) {
     return List.of();
   }
 
@@ -167,10 +168,10 @@ public final class AnalysisMoves implements MoveParticipant {
   public void begin(Move move) {
     running(move)
         .forEach(job -> {
-          var _ = Versions.unlessMissing(() -> jobs.get().cancel(job.id()));
+          var _ = UncheckedVersionLookup.unlessMissing(() -> jobs.get().cancel(job.id()));
         });
     if (!move.skips()) {
-      concerned(move)
+      affectedAnalyses(move)
           .map(FileAnalysis::result)
           .forEach(
               from -> move.target(from).ifPresent(to -> deleteSurplus(move.unchecked(), from, to)));
@@ -194,7 +195,7 @@ public final class AnalysisMoves implements MoveParticipant {
   }
 
   private static KeyScope resultBeside(KeyScope file) {
-    return new KeyScope(file.bucket(), AnalysisResults.beside(file.path()));
+    return new KeyScope(file.bucket(), AnalysisResults.folderFor(file.path()));
   }
 
   @Override

@@ -1,7 +1,7 @@
 package dev.millrace.analyses;
 
 import static dev.millrace.analyses.StoredAnalysis.KIND;
-import static dev.millrace.records.Versions.unlessMissing;
+import static dev.millrace.records.UncheckedVersionLookup.unlessMissing;
 
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.run.Analyses;
@@ -127,20 +127,20 @@ public final class AnalysisRecords {
             .get(KIND, request.bucket() + "/" + request.path())
             .flatMap(row -> row.value().review())
             .orElse(Review.CLOSED);
-    if (review.standing() == Review.Standing.PENDING
-        || review.standing() == Review.Standing.CLOSED
+    if (review.standing() == Review.Status.PENDING
+        || review.standing() == Review.Status.CLOSED
         || review.due()) {
       return review.earlier();
     }
     return Failures.emptyOn(
             Failures.USER_ERRORS,
             () ->
-                Verdict.of(
+                AnalysisSummary.of(
                     Analyses.report(engine.files(), request.bucket(), request.path().value())))
-        .map(verdict ->
+        .map(analysisSummary ->
             new Review.Earlier(
                 review.standing(),
-                verdict.findings().stream().limit(Review.Earlier.MAX_FINDINGS).toList(),
+                analysisSummary.findings().stream().limit(Review.Earlier.MAX_FINDINGS).toList(),
                 review.seen()));
   }
 
@@ -210,8 +210,8 @@ public final class AnalysisRecords {
   /// results are stored. If the new analysis is inconclusive too, it is listed in their place.
   private void closeUnjudged(StoredAnalysis started) {
     List<String> terms =
-        Stream.of(Review.Standing.QUESTION, Review.Standing.FAILED, Review.Standing.NOT_JUDGED)
-            .map(standing -> StoredAnalysis.openTerm(standing) + FileIndex.term(started.input(0)))
+        Stream.of(Review.Status.QUESTION, Review.Status.FAILED, Review.Status.NOT_JUDGED)
+            .map(status -> StoredAnalysis.openTerm(status) + FileIndex.term(started.input(0)))
             .toList();
     byFile
         .index()

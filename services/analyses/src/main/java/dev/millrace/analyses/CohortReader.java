@@ -1,6 +1,6 @@
 package dev.millrace.analyses;
 
-import dev.millrace.analysis.cohort.Outdated;
+import dev.millrace.analysis.cohort.OutdatedSummaries;
 import dev.millrace.analysis.cohort.Summaries;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.run.Analyses;
@@ -86,7 +86,7 @@ public final class CohortReader {
       RecordingSummary summary = Summaries.of(report, Analyses.isStale(engine.files(), report));
       boolean outdated =
           byRecording.analyses().isOutdated(new KeyScope(result.bucket(), result.path() + "/"));
-      return Optional.of(outdated ? Outdated.mark(summary) : summary);
+      return Optional.of(outdated ? OutdatedSummaries.mark(summary) : summary);
     } catch (MillraceException e) {
       return switch (e.code()) {
         case NO_SUCH_BUCKET, NO_SUCH_KEY, NO_SUCH_VERSION, INVALID_ARGUMENT -> Optional.empty();

@@ -18,7 +18,7 @@ import dev.millrace.net.Catalog;
 import dev.millrace.records.FileIndex;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.move.Move;
 import dev.millrace.records.move.MovedKey;
 import java.util.ArrayList;
@@ -40,12 +40,12 @@ public final class FileAnalyses {
   public record FileAnalysis(KeyScope mainFile, KeyScope result, JobId job) {}
 
   private final Records records;
-  private final Versions versions;
+  private final UncheckedVersionLookup versions;
   private final FileIndex<StoredAnalysis> index;
 
   public FileAnalyses(Catalog catalog) {
     this.records = new Records(catalog);
-    this.versions = new Versions(catalog);
+    this.versions = new UncheckedVersionLookup(catalog);
     this.index =
         new FileIndex<>(
             records,
@@ -187,7 +187,7 @@ public final class FileAnalyses {
               .allMatch(i ->
                   holding(rename.of(analysis.input(i)), analysis.contents().get(i)).isPresent())) {
         StoredAnalysis present = follow(row, rename, mayChange);
-        if (stands(present)) {
+        if (isStillValid(present)) {
           found.add(present);
         }
       }
@@ -201,7 +201,7 @@ public final class FileAnalyses {
 
   /// Returns whether the analysis is still valid: either its result is in place, or its job hasn't
   /// succeeded. A different result may have been moved into its folder.
-  boolean stands(StoredAnalysis analysis) {
+  boolean isStillValid(StoredAnalysis analysis) {
     return hasResult(analysis, analysis.result())
         || versions
             .job(analysis.job())

@@ -73,7 +73,8 @@ public record RecordingResults(
     }
     return analyses.index().find(List.of(FileIndex.term(file))).stream()
         .map(Row::value)
-        .filter(one -> one.input(0).equals(file) && mayRead(caller, one) && analyses.stands(one))
+        .filter(
+            one -> one.input(0).equals(file) && mayRead(caller, one) && analyses.isStillValid(one))
         .max(Comparator.comparingLong(StoredAnalysis::startedMillis));
   }
 

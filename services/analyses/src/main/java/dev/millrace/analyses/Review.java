@@ -13,33 +13,34 @@ import java.util.Optional;
 /// @param earlier the known findings, present while a result from an earlier release is being
 ///   recomputed
 record Review(
-    Standing standing,
+    Status standing,
     double priority,
     Optional<Seen> seen,
     Optional<Message> message,
     Optional<Earlier> earlier) {
-  static final Review PENDING = new Review(Standing.PENDING, 0, Optional.empty(), Optional.empty());
-  static final Review CLOSED = new Review(Standing.CLOSED, 0, Optional.empty(), Optional.empty());
+  static final Review PENDING = new Review(Status.PENDING, 0, Optional.empty(), Optional.empty());
+  static final Review CLOSED = new Review(Status.CLOSED, 0, Optional.empty(), Optional.empty());
 
-  Review(Standing standing, double priority, Optional<Seen> seen, Optional<Message> message) {
-    this(standing, priority, seen, message, Optional.empty());
+  Review(Status status, double priority, Optional<Seen> seen, Optional<Message> message) {
+    this(status, priority, seen, message, Optional.empty());
   }
 
   /// The findings that users already know from the result that is being recomputed.
   ///
-  /// @param findings the first [#MAX_FINDINGS] of [Verdict#findings]
-  record Earlier(Standing standing, List<Integer> findings, Optional<Seen> seen) {
+  /// @param findings the first [#MAX_FINDINGS] of [AnalysisSummary#findings]
+  record Earlier(Status standing, List<Integer> findings, Optional<Seen> seen) {
     static final int MAX_FINDINGS = 500;
 
     /// Whether a result has nothing that is new or worse.
-    boolean covers(Verdict verdict) {
-      return verdict.standing() == Standing.NOT_JUDGED
-          || (verdict.standing() == standing && findings.containsAll(verdict.findings()));
+    boolean covers(AnalysisSummary analysisSummary) {
+      return analysisSummary.standing() == Status.NOT_JUDGED
+          || (analysisSummary.standing() == standing
+              && findings.containsAll(analysisSummary.findings()));
     }
   }
 
   /// The status of a review. The constant names are used in index keys.
-  enum Standing {
+  enum Status {
     /// The report has not been read yet.
     PENDING,
     NEEDS_LOOK,
@@ -60,12 +61,12 @@ record Review(
 
   /// Whether the analysis is still listed as needing attention.
   boolean open() {
-    return standing != Standing.CLOSED && seen.isEmpty();
+    return standing != Status.CLOSED && seen.isEmpty();
   }
 
   /// Whether its message is ready to be sent.
   boolean due() {
-    return open() && standing != Standing.PENDING && message.isPresent();
+    return open() && standing != Status.PENDING && message.isPresent();
   }
 
   Review with(Optional<Message> other) {

@@ -1,9 +1,9 @@
 package dev.millrace.analyses;
 
-import static dev.millrace.records.Versions.unlessMissing;
+import static dev.millrace.records.UncheckedVersionLookup.unlessMissing;
 
 import dev.millrace.analyses.Review.Message;
-import dev.millrace.analyses.Review.Standing;
+import dev.millrace.analyses.Review.Status;
 import dev.millrace.analysis.run.Analyses;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
@@ -73,7 +73,7 @@ public final class Reviewer {
     var page =
         records.list(
             StoredAnalysis.BY_FILE,
-            StoredAnalysis.openTerm(Standing.PENDING),
+            StoredAnalysis.openTerm(Status.PENDING),
             pendingAfter,
             STEP_RECORDS);
     pendingAfter = next(page);
@@ -118,17 +118,18 @@ public final class Reviewer {
 
   /// Reads the job and the report, and updates the review if it has changed. Returns empty until
   /// the job has finished.
-  Optional<Verdict> review(Row<StoredAnalysis> row) {
+  Optional<AnalysisSummary> review(Row<StoredAnalysis> row) {
     StoredAnalysis analysis = row.value();
-    Optional<Verdict> verdict = verdict(analysis);
+    Optional<AnalysisSummary> analysisSummary = analysisSummary(analysis);
     analysis
         .review()
-        .filter(before -> before.standing() != Standing.CLOSED)
-        .flatMap(before -> after(analysis, before, verdict).filter(it -> !it.equals(before)))
+        .filter(before -> before.standing() != Status.CLOSED)
+        .flatMap(
+            before -> after(analysis, before, analysisSummary).filter(it -> !it.equals(before)))
         .ifPresent(after -> {
           var _ = analyses.store(row, analysis.with(after));
         });
-    return verdict;
+    return analysisSummary;
   }
 
   /// Closes the review of an old analysis whose result has been deleted. A recent result may still
@@ -142,30 +143,30 @@ public final class Reviewer {
   /// Returns the next state of a review, or empty while the public URL needed for its message is
   /// unknown.
   private Optional<Review> after(
-      StoredAnalysis analysis, Review before, Optional<Verdict> verdict) {
-    Standing standing = verdict.map(Verdict::standing).orElse(Standing.PENDING);
-    double priority = verdict.map(Verdict::priority).orElse(0.0);
+      StoredAnalysis analysis, Review before, Optional<AnalysisSummary> analysisSummary) {
+    Status status = analysisSummary.map(AnalysisSummary::standing).orElse(Status.PENDING);
+    double priority = analysisSummary.map(AnalysisSummary::priority).orElse(0.0);
     Optional<Review.Earlier> known =
-        before.earlier().filter(earlier -> verdict.filter(earlier::covers).isPresent());
+        before.earlier().filter(earlier -> analysisSummary.filter(earlier::covers).isPresent());
     if (known.isPresent()) {
       return Optional.of(
-          new Review(standing, priority, before.seen().or(known.get()::seen), Optional.empty()));
+          new Review(status, priority, before.seen().or(known.get()::seen), Optional.empty()));
     }
     var after =
         new Review(
-            standing,
+            status,
             priority,
-            before.standing() == standing || before.standing() == Standing.PENDING
+            before.standing() == status || before.standing() == Status.PENDING
                 ? before.seen()
                 : Optional.empty(),
-            standing == Standing.CLOSED ? Optional.empty() : before.message(),
-            verdict.isEmpty() ? before.earlier() : Optional.empty());
-    if (verdict.isEmpty() || after.message().isEmpty() || standing == before.standing()) {
+            status == Status.CLOSED ? Optional.empty() : before.message(),
+            analysisSummary.isEmpty() ? before.earlier() : Optional.empty());
+    if (analysisSummary.isEmpty() || after.message().isEmpty() || status == before.standing()) {
       return Optional.of(after);
     }
     Message asked = after.message().get();
     String details =
-        Text.printable(analysis.input(0) + ": " + verdict.get().text(), TEXT_CHARACTERS);
+        Text.printable(analysis.input(0) + ": " + analysisSummary.get().text(), TEXT_CHARACTERS);
     return publicUrl
         .get()
         .map(origin ->
@@ -175,11 +176,11 @@ public final class Reviewer {
                         asked.rule(), origin, asked.details().map(_ -> details), List.of()))));
   }
 
-  private Optional<Verdict> verdict(StoredAnalysis analysis) {
+  private Optional<AnalysisSummary> analysisSummary(StoredAnalysis analysis) {
     return switch (state(analysis)) {
       case ACCEPTED, RUNNING -> Optional.empty();
-      case FAILED -> Optional.of(Verdict.failed("its job has failed"));
-      case CANCELLED -> Optional.of(Verdict.failed("its job was cancelled"));
+      case FAILED -> Optional.of(AnalysisSummary.failed("its job has failed"));
+      case CANCELLED -> Optional.of(AnalysisSummary.failed("its job was cancelled"));
       case SUCCEEDED -> Optional.of(ofReport(analysis));
     };
   }
@@ -191,16 +192,17 @@ public final class Reviewer {
         .orElse(JobState.SUCCEEDED);
   }
 
-  private Verdict ofReport(StoredAnalysis analysis) {
+  private AnalysisSummary ofReport(StoredAnalysis analysis) {
     try {
       return analyses.hasResult(analysis, analysis.result())
-          ? Verdict.of(Analyses.report(engine.files(), analysis.bucket(), analysis.path().value()))
-          : Verdict.failed("its report was deleted or replaced");
+          ? AnalysisSummary.of(
+              Analyses.report(engine.files(), analysis.bucket(), analysis.path().value()))
+          : AnalysisSummary.failed("its report was deleted or replaced");
     } catch (MillraceException e) {
       if (e.code().kind() != ErrorCode.Kind.USER && e.code().kind() != ErrorCode.Kind.CORRUPT) {
         throw e;
       }
-      return Verdict.failed("its report can't be read");
+      return AnalysisSummary.failed("its report can't be read");
     }
   }
 }

@@ -43,8 +43,8 @@ record StoredAnalysis(
 
   /// Returns the prefix of the index terms for open reviews with a given status. The name of the
   /// result or of the main file follows it.
-  static String openTerm(Review.Standing standing) {
-    return "?" + standing + " ";
+  static String openTerm(Review.Status status) {
+    return "?" + status + " ";
   }
 
   static String jobTerm(JobId job) {

@@ -3,9 +3,9 @@
 ///
 /// Start with `AnalysisRecords`, which submits an analysis job and saves a `StoredAnalysis` through
 /// `FileAnalyses`. When the job finishes, `Reviewer` reads the report and updates the record's
-/// `Review`. `OpenFindings` then lists the analysis for users, and `FindingMessages` notifies alert
-/// recipients. `AnalysisMoves` keeps the records correct when files move. Measured values belong in
-/// the encrypted report, not in the review.
+/// `Review`. `UnreviewedAnalyses` then lists the analysis for users, and `FindingMessages` notifies
+/// alert recipients. `AnalysisMoves` keeps the records correct when files move. Measured values
+/// belong in the encrypted report, not in the review.
 @NullMarked
 package dev.millrace.analyses;
 

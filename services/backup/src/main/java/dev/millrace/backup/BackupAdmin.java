@@ -2,7 +2,7 @@ package dev.millrace.backup;
 
 import dev.millrace.backup.files.FileSelection;
 import dev.millrace.backup.format.BackupKey;
-import dev.millrace.backup.format.Marker;
+import dev.millrace.backup.format.TargetMarker;
 import dev.millrace.backup.format.TargetSecrets;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
@@ -46,8 +46,8 @@ import dev.millrace.records.Row;
 import dev.millrace.records.Suspensions;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.wire.FeatureFormat;
-import dev.millrace.wire.seal.DataKey;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.DataKey;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,7 +106,7 @@ public final class BackupAdmin {
     handlers.addAction(BackupOperations.REMOVE_TARGET, this::remove);
     handlers.addAction(BackupOperations.REMOVE_DISK, this::removeDisk);
     handlers.add(BackupOperations.REPLACE_KEY, this::replaceKey);
-    handlers.add(BackupOperations.SEALED_TARGET, this::sealed);
+    handlers.add(BackupOperations.SEALED_TARGET, this::encrypted);
     handlers.add(BackupOperations.SNAPSHOTS, (_, target) -> master.snapshots(target));
     handlers.add(SnapshotFileOperations.LIST, this::folder);
     handlers.add(BackupOperations.SCHEDULE, this::schedule);
@@ -202,16 +202,17 @@ public final class BackupAdmin {
     var key = new BackupKey(DataKey.random(new SecureRandom()));
     List<StoredDisk> all = disks.of(address);
     List<RecordChange> replacement = new ArrayList<>();
-    (all.isEmpty() ? List.of(disks.get(address, Marker.FIRST_DISK)) : all)
+    (all.isEmpty() ? List.of(disks.get(address, TargetMarker.FIRST_DISK)) : all)
         .forEach(disk -> replacement.add(DiskRecords.put(disk.withEarlierKey(true))));
     replacement.add(
-        BackupRecords.TARGETS.replace(row, row.value().with(secrets.replacingKey(key).seal(keys))));
+        BackupRecords.TARGETS.replace(
+            row, row.value().with(secrets.replacingKey(key).encrypt(keys))));
     replacement.add(audit.entry(caller, "replace-recovery-key", address));
     changes.change(replacement);
     return new AddedTarget(address, Optional.of(key.text()), List.of());
   }
 
-  private SealedTarget sealed(Caller caller, OfTarget request) {
+  private SealedTarget encrypted(Caller caller, OfTarget request) {
     SealedTarget sealed = records.target(request.target()).sealed();
     audit.record(caller, "read-backup", sealed.target());
     return sealed;

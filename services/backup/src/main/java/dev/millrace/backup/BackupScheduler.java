@@ -60,7 +60,7 @@ public final class BackupScheduler {
     try {
       return master.start(new BackupMaster.Assignment(task, Optional.empty()));
     } catch (MillraceException e) {
-      if (TaskRecords.saves(request)
+      if (TaskRecords.createsSnapshot(request)
           && e.code() != ErrorCode.RECORD_EXISTS
           && records.restored().isEmpty()
           && (e.code() != ErrorCode.NO_SUCH_FILE || disks.of(request.target()).size() < 2)) {

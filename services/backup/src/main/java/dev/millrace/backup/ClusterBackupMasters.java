@@ -100,7 +100,7 @@ public final class ClusterBackupMasters implements BackupMaster {
   }
 
   private <A> A first(
-      Procedure<Bytes, Bytes> procedure, Function<NodeId, Record> request, Class<A> answer) {
+      Procedure<Bytes, Bytes> procedure, Function<NodeId, Record> request, Class<A> response) {
     List<MillraceException> failures = new ArrayList<>();
     for (Member master :
         view.map().with(Role.MASTER).stream()
@@ -111,7 +111,7 @@ public final class ClusterBackupMasters implements BackupMaster {
       try {
         return RecordJson.read(
             peers.call(master.id(), procedure, json(request.apply(master.id())), TIMEOUT).toArray(),
-            answer);
+            response);
       } catch (MillraceException e) {
         if (e.code() != ErrorCode.NO_SUCH_FILE && e.code().kind() != ErrorCode.Kind.RETRYABLE) {
           throw e;

@@ -27,7 +27,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.monitoring.backup.BackupRecords;
 import dev.millrace.monitoring.backup.DiskRecords;
 import dev.millrace.monitoring.backup.StoredDisk;
-import dev.millrace.net.VolumeFilling;
+import dev.millrace.net.VolumeRestorer;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.storage.DiskThreads;
 import dev.millrace.wire.FeatureFormat;
@@ -47,7 +47,7 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
   ///
   /// @param volumeFolders supplies the folders in which this machine stores volumes
   /// @param format supplies the active feature format
-  /// @param filling supplies empty unless this master is the leader of a cluster
+  /// @param restorer supplies empty unless this master is the leader of a cluster
   public record Parts(
       NodeId node,
       Path home,
@@ -55,7 +55,7 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
       SnapshotWriter.Source store,
       FileRestore.Store files,
       IntSupplier format,
-      Supplier<Optional<VolumeFilling>> filling,
+      Supplier<Optional<VolumeRestorer>> restorer,
       Duties duties) {
     /// Whether a target shares a disk with this machine's home or volumes; empty if unknown.
     Optional<Boolean> onStoreDisk(String target) {
@@ -185,8 +185,9 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
                 || (idle && other.node().equals(node)));
     var attempt = new TaskAttempt(claim, tasks, ownerCheck);
     current = attempt;
-    var work = new TaskWork(parts, repository, scratch().resolve(claim.attempt()), attempt);
-    attempt.start(() -> work.run(claim.task().request()), parts.duties());
+    var executor =
+        new BackupTaskExecutor(parts, repository, scratch().resolve(claim.attempt()), attempt);
+    attempt.start(() -> executor.run(claim.task().request()), parts.duties());
     return claim.task();
   }
 
@@ -199,13 +200,13 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
                 new MillraceException(
                     ErrorCode.PRECONDITION_FAILED,
                     "backup fill: no files are waiting: this command is only needed after 'millrace backup restore --cluster'"));
-    var _ = filling(parts);
+    var _ = restorer(parts);
     return restored.source();
   }
 
-  static VolumeFilling filling(Parts parts) {
+  static VolumeRestorer restorer(Parts parts) {
     return parts
-        .filling()
+        .restorer()
         .get()
         .orElseThrow(() ->
             new MillraceException(

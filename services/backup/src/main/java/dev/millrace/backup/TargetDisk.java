@@ -1,8 +1,8 @@
 package dev.millrace.backup;
 
 import dev.millrace.backup.format.Repository;
-import dev.millrace.backup.snapshot.Findings;
 import dev.millrace.backup.snapshot.KnownSnapshots;
+import dev.millrace.backup.snapshot.ProblemMessages;
 import dev.millrace.backup.snapshot.SnapshotState;
 import dev.millrace.client.operation.BackupOperations.SnapshotList;
 import dev.millrace.client.operation.BackupOperations.SnapshotSummary;
@@ -88,12 +88,13 @@ final class TargetDisk implements KnownSnapshots {
     gone.removeAll(Set.copyOf(present));
     if (!gone.equals(known.missing())) {
       update(disk ->
-          disk.with(disk.snapshots().lacking(gone), lastGood(found.snapshots(), known.held())));
+          disk.with(disk.snapshots().withMissing(gone), lastGood(found.snapshots(), known.held())));
     }
     return new SnapshotList(
         found.snapshots(),
         Stream.concat(
-                found.failures().stream(), Findings.missing(repository, expected, present).stream())
+                found.failures().stream(),
+                ProblemMessages.missing(repository, expected, present).stream())
             .toList());
   }
 

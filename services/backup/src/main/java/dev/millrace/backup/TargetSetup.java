@@ -4,9 +4,9 @@ import dev.millrace.backup.format.BackupKey;
 import dev.millrace.backup.format.ErasureLog;
 import dev.millrace.backup.format.Ids;
 import dev.millrace.backup.format.Integrity;
-import dev.millrace.backup.format.Marker;
 import dev.millrace.backup.format.Repository;
 import dev.millrace.backup.format.Snapshot;
+import dev.millrace.backup.format.TargetMarker;
 import dev.millrace.backup.format.TargetSecrets;
 import dev.millrace.backup.snapshot.SnapshotWriter;
 import dev.millrace.backup.targets.BackupTarget;
@@ -23,7 +23,7 @@ import dev.millrace.monitoring.backup.DiskRecords;
 import dev.millrace.monitoring.backup.SnapshotIds;
 import dev.millrace.monitoring.backup.StoredDisk;
 import dev.millrace.records.Records;
-import dev.millrace.wire.seal.DataKey;
+import dev.millrace.wire.crypto.DataKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,7 +81,8 @@ final class TargetSetup {
         target.address().startsWith("/") ? checkFolder(target, mayCreate) : List.of();
     if (request.recoveryKey().isPresent()) {
       List<String> held = takeOver(secrets, known, request.keepFiles().orElse(false));
-      warnings = Stream.concat(warnings.stream(), HeldSnapshots.describe(held).stream()).toList();
+      warnings =
+          Stream.concat(warnings.stream(), UnrecognizedSnapshots.describe(held).stream()).toList();
     } else if (known.isPresent()) {
       addDisk(known.get(), target, request.disk());
     } else {
@@ -117,7 +118,7 @@ final class TargetSetup {
               ErrorCode.RECORD_EXISTS,
               "it already holds a backup: choose another location, or add --recovery-key-stdin to continue using it");
     }
-    var marker = new Marker(Ids.random().toString(), disk, List.of());
+    var marker = new TargetMarker(Ids.random().toString(), disk, List.of());
     repository.claim(marker);
     long now = store.clock().currentMillis();
     register(
@@ -144,12 +145,12 @@ final class TargetSetup {
     }
     Repository repository = TargetSecrets.of(known.sealed(), store.keys()).repository();
     target.create();
-    Optional<Marker> copied =
+    Optional<TargetMarker> copied =
         repository.exists()
             ? Optional.of(repository.beginKeyChange(repository.open().requireOwner(known.owner())))
             : Optional.empty();
     if (disks.of(known.address()).isEmpty()) {
-      disks.update(known.address(), Marker.FIRST_DISK, UnaryOperator.identity());
+      disks.update(known.address(), TargetMarker.FIRST_DISK, UnaryOperator.identity());
     }
     List<StoredDisk> others = disks.of(known.address());
     if (others.size() >= MAX_DISKS || others.stream().anyMatch(it -> it.name().equals(name))) {
@@ -159,8 +160,8 @@ final class TargetSetup {
               .formatted(name, MAX_DISKS));
     }
     copied.ifPresent(marker -> separate(repository, marker));
-    List<String> earlierKeys = copied.map(Marker::earlierKeys).orElse(List.of());
-    repository.claim(new Marker(known.owner(), disk, earlierKeys));
+    List<String> earlierKeys = copied.map(TargetMarker::earlierKeys).orElse(List.of());
+    repository.claim(new TargetMarker(known.owner(), disk, earlierKeys));
     long cleanMillis = copied.isPresent() ? 0 : store.clock().currentMillis();
     disks.update(
         known.address(),
@@ -170,7 +171,7 @@ final class TargetSetup {
 
   /// Removes the snapshots of a copied disk from the original disk's record. A disk that has every
   /// snapshot expected under its name is the original itself, and is rejected.
-  private void separate(Repository copy, Marker marker) {
+  private void separate(Repository copy, TargetMarker marker) {
     String address = copy.target().address();
     List<String> ids = copy.snapshots().ids();
     if (ids.containsAll(disks.get(address, marker.diskName()).snapshots().expected())) {
@@ -200,7 +201,7 @@ final class TargetSetup {
     if (!keepFiles) {
       requireNoErasedFiles(repository);
     }
-    Optional<Marker> found = repository.marker();
+    Optional<TargetMarker> found = repository.marker();
     // An unreadable marker can be replaced only if it is from 0.3.0, which wrote no second copy and
     // nothing that must be kept.
     if (found.isEmpty()
@@ -208,7 +209,7 @@ final class TargetSetup {
       throw repository.unreadable(BackupTarget.MARKER);
     }
     List<StoredDisk> others = new ArrayList<>(known.isPresent() ? disks.of(address) : List.of());
-    String name = found.map(Marker::diskName).orElse(Marker.FIRST_DISK);
+    String name = found.map(TargetMarker::diskName).orElse(TargetMarker.FIRST_DISK);
     // Keep the owner id if the target has other disks, so that they still belong to this store.
     String owner =
         known
@@ -217,8 +218,10 @@ final class TargetSetup {
                 it -> !it.isEmpty() && others.stream().anyMatch(disk -> !disk.name().equals(name)))
             .orElseGet(() -> Ids.random().toString());
     var marker =
-        new Marker(
-            owner, found.flatMap(Marker::disk), found.map(Marker::earlierKeys).orElse(List.of()));
+        new TargetMarker(
+            owner,
+            found.flatMap(TargetMarker::disk),
+            found.map(TargetMarker::earlierKeys).orElse(List.of()));
     TargetSecrets secrets =
         known
             .map(it -> given.withKeysOf(TargetSecrets.of(it.sealed(), store.keys())))
@@ -229,7 +232,7 @@ final class TargetSetup {
             .findAny()
             .orElseGet(() -> StoredDisk.added(address, name, store.clock().currentMillis(), 0));
     others.remove(disk);
-    List<String> held = new HeldSnapshots(store, given).find(repository, found);
+    List<String> held = new UnrecognizedSnapshots(store, given).find(repository, found);
     Optional<Long> lastGood = TargetDisk.lastGood(repository.snapshots().list().snapshots(), held);
     others.add(parts.withPlacement(disk).cleaned(0).with(disk.snapshots().holding(held), lastGood));
     repository.claim(marker);
@@ -238,8 +241,8 @@ final class TargetSetup {
   }
 
   /// Writes a target's records, replacing all earlier ones.
-  private void register(TargetSecrets secrets, Marker marker, List<StoredDisk> all) {
-    SealedTarget sealed = secrets.seal(store.keys());
+  private void register(TargetSecrets secrets, TargetMarker marker, List<StoredDisk> all) {
+    SealedTarget sealed = secrets.encrypt(store.keys());
     List<RecordChange> changes = new ArrayList<>();
     disks.of(sealed.target()).stream()
         .filter(old -> all.stream().noneMatch(it -> it.name().equals(old.name())))

@@ -39,7 +39,7 @@ final class TaskRecords {
   }
 
   /// Returns whether a task creates a snapshot.
-  static boolean saves(StartBackupTask request) {
+  static boolean createsSnapshot(StartBackupTask request) {
     return request.action() == BackupAction.RUN || request.action() == BackupAction.SCHEDULED;
   }
 
@@ -81,7 +81,7 @@ final class TaskRecords {
       BackupTask task = row.value();
       if (task.request().target().equals(target.address())) {
         Optional<String> failure = task.report().flatMap(it -> it.failures().stream().findFirst());
-        if (saves(task.request())) {
+        if (createsSnapshot(task.request())) {
           runFailed = failure.isPresent();
         } else {
           ofOtherTask |= failure.equals(target.failure());
@@ -114,7 +114,7 @@ final class TaskRecords {
           other
               .map(row -> BackupRecords.RUNNING.replace(row, claim))
               .orElseGet(() -> BackupRecords.RUNNING.create(BackupRecords.ONLY, claim)),
-          saves(claim.task().request())
+          createsSnapshot(claim.task().request())
               ? BackupRecords.HOLD.put(GarbageHold.KEY, new BackupRecords.Hold(id))
               : BackupRecords.HOLD.delete(GarbageHold.KEY));
     });

@@ -3,7 +3,7 @@
 /// Start with `BackupAdmin`, which handles the requests. It passes a task to `BackupScheduler`,
 /// which asks a `BackupMaster` to start it. In a cluster, `ClusterBackupMasters` finds a master
 /// that can reach the target. There, `LocalBackupMaster` claims the task in `TaskRecords`,
-/// `TaskAttempt` keeps the claim alive, and `TaskWork` does the work.
+/// `TaskAttempt` keeps the claim alive, and `BackupTaskExecutor` does the work.
 ///
 /// Only one task runs at a time. While it creates a snapshot, garbage collection is on hold.
 @NullMarked

@@ -20,11 +20,11 @@ import dev.millrace.client.operation.SnapshotFileOperations.SnapshotFolder;
 import dev.millrace.model.ChunkId;
 import dev.millrace.monitoring.backup.BackupHealth;
 import dev.millrace.monitoring.backup.BackupRecords;
-import dev.millrace.monitoring.backup.BackupRemains;
+import dev.millrace.monitoring.backup.BackupWithErasedData;
 import dev.millrace.monitoring.backup.DiskRecords;
-import dev.millrace.monitoring.backup.ReadBack;
 import dev.millrace.monitoring.backup.SnapshotRetention;
 import dev.millrace.monitoring.backup.StoredDisk;
+import dev.millrace.monitoring.backup.VerificationProgress;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.ChunkReaders;
 import dev.millrace.net.GarbageHold;
@@ -121,7 +121,7 @@ final class BackupSchedulerTest {
   }
 
   private Set<ChunkId> held(boolean full) {
-    return GarbageHold.around(ChunkReaders.NONE, catalog, () -> full).among(GARBAGE);
+    return GarbageHold.wrap(ChunkReaders.NONE, catalog, () -> full).among(GARBAGE);
   }
 
   @Test
@@ -168,7 +168,7 @@ final class BackupSchedulerTest {
   void retentionKeepsOneOfEachPeriodAndEndsWhenErasureWasTold() {
     long erasedMillis = clock.currentMillis();
     long untilMillis =
-        BackupRemains.of(catalog, erasedMillis).getFirst().untilMillis().orElseThrow();
+        BackupWithErasedData.of(catalog, erasedMillis).getFirst().untilMillis().orElseThrow();
     List<SnapshotSummary> days =
         IntStream.range(0, 70)
             .mapToObj(day -> Instant.ofEpochMilli(erasedMillis).plus(Duration.ofDays(day)))
@@ -192,7 +192,7 @@ final class BackupSchedulerTest {
                     Set.of()))
         .hasSize(7)
         .doesNotContain("03-01");
-    assertThat(BackupRemains.of(catalog, erasedMillis - 1)).isEmpty();
+    assertThat(BackupWithErasedData.of(catalog, erasedMillis - 1)).isEmpty();
   }
 
   @Test
@@ -234,7 +234,7 @@ final class BackupSchedulerTest {
     UnaryOperator<StoredDisk> saved =
         disk ->
             disk.with(disk.snapshots(), Optional.of(clock.currentMillis()))
-                .with(ReadBack.done(clock.currentMillis()));
+                .with(VerificationProgress.done(clock.currentMillis()));
     disks.update("/usb", "blue", saved);
     clock.advanceMillis(Duration.ofDays(20).toMillis());
     disks.update("/usb", "red", saved);

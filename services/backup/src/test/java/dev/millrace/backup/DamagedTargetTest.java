@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.backup.FaultyTarget.Fault;
 import dev.millrace.backup.format.BackupKey;
-import dev.millrace.backup.format.Marker;
 import dev.millrace.backup.format.Repository;
 import dev.millrace.backup.format.Snapshots;
+import dev.millrace.backup.format.TargetMarker;
 import dev.millrace.backup.targets.BackupTarget;
 import dev.millrace.base.IdSource;
 import dev.millrace.client.operation.BackupOperations.BackupAction;
@@ -20,7 +20,7 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.monitoring.backup.BackupRecords;
 import dev.millrace.monitoring.backup.DiskRecords;
-import dev.millrace.monitoring.backup.ReadBack;
+import dev.millrace.monitoring.backup.VerificationProgress;
 import dev.millrace.net.StorePause;
 import dev.millrace.records.Records;
 import dev.millrace.wire.FeatureFormat;
@@ -365,16 +365,16 @@ final class DamagedTargetTest {
     target.zero(pack, 100_000, 100_000);
     var disks = new DiskRecords(store.catalog, store.clock);
     List<String> failures = new ArrayList<>();
-    for (int days = 0; days <= ReadBack.ROUND.toDays() + 6; days += 6) {
+    for (int days = 0; days <= VerificationProgress.ROUND.toDays() + 6; days += 6) {
       assertThat(
-              disks.get("/usb", Marker.FIRST_DISK).readBack().doneMillis().isPresent()
+              disks.get("/usb", TargetMarker.FIRST_DISK).readBack().doneMillis().isPresent()
                   && failures.isEmpty())
           .isFalse();
       failures.addAll(store.run(BackupAction.SCHEDULED).failures());
       store.passHours(6 * 24);
     }
     assertThat(failures).anyMatch(it -> it.contains(pack));
-    assertThat(disks.get("/usb", Marker.FIRST_DISK).readBack().doneMillis()).isPresent();
+    assertThat(disks.get("/usb", TargetMarker.FIRST_DISK).readBack().doneMillis()).isPresent();
     assertThat(store.read(store.listed().getLast().id())).isEqualTo(store.contents);
   }
 

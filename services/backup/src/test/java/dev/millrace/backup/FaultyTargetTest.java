@@ -3,8 +3,8 @@ package dev.millrace.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.backup.FaultyTarget.Fault;
-import dev.millrace.backup.format.Marker;
 import dev.millrace.backup.format.Snapshots;
+import dev.millrace.backup.format.TargetMarker;
 import dev.millrace.client.operation.BackupOperations.BackupAction;
 import dev.millrace.client.operation.BackupOperations.BackupReport;
 import dev.millrace.client.operation.BackupOperations.SnapshotSummary;
@@ -138,7 +138,7 @@ final class FaultyTargetTest {
     acknowledged.clear();
     acknowledged.addAll(
         new DiskRecords(store.catalog, store.clock)
-            .get("/usb", Marker.FIRST_DISK)
+            .get("/usb", TargetMarker.FIRST_DISK)
             .snapshots()
             .expected());
   }

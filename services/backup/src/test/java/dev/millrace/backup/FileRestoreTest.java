@@ -15,7 +15,7 @@ import dev.millrace.client.operation.SnapshotFileOperations.OfSnapshotFolder;
 import dev.millrace.client.operation.SnapshotFileOperations.SnapshotEntry;
 import dev.millrace.client.operation.SnapshotFileOperations.SnapshotFolder;
 import dev.millrace.content.erased.ErasedList;
-import dev.millrace.content.erased.Marks;
+import dev.millrace.content.erased.ErasureHashes;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ByteRange;
@@ -204,7 +204,7 @@ final class FileRestoreTest {
     put("d/other", "text");
     String snapshot = store.snapshot();
     store.files.destroy(patient.ref());
-    new ErasedList(Map.of(Marks.version(patient.id()), store.clock.currentMillis()))
+    new ErasedList(Map.of(ErasureHashes.version(patient.id()), store.clock.currentMillis()))
         .addTo(store.catalog);
 
     assertThat(get("lab/d/", "lab/back/").figures())

@@ -6,10 +6,10 @@ import dev.millrace.backup.files.FileRestore;
 import dev.millrace.backup.format.BackupKey;
 import dev.millrace.backup.format.BlobIndex;
 import dev.millrace.backup.format.Ids;
-import dev.millrace.backup.format.Marker;
 import dev.millrace.backup.format.PageReader;
 import dev.millrace.backup.format.Repository;
 import dev.millrace.backup.format.Snapshot;
+import dev.millrace.backup.format.TargetMarker;
 import dev.millrace.backup.format.TargetSecrets;
 import dev.millrace.backup.restore.SnapshotFiles;
 import dev.millrace.backup.restore.StoreRestore;
@@ -26,8 +26,8 @@ import dev.millrace.client.operation.BackupOperations.BackupReport;
 import dev.millrace.client.operation.BackupOperations.SnapshotSummary;
 import dev.millrace.client.operation.BackupOperations.StartBackupTask;
 import dev.millrace.cluster.OpenVolumes;
+import dev.millrace.content.EncryptedContentStore;
 import dev.millrace.content.LocalFiles;
-import dev.millrace.content.SealedContentStore;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectKey;
@@ -38,15 +38,15 @@ import dev.millrace.monitoring.backup.BackupHealth;
 import dev.millrace.monitoring.backup.BackupRecords;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.LostChunks;
-import dev.millrace.net.VolumeFilling;
+import dev.millrace.net.VolumeRestorer;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.records.Records;
 import dev.millrace.testkit.MemoryNodes;
 import dev.millrace.testkit.SettableClock;
 import dev.millrace.testkit.TestKeys;
 import dev.millrace.wire.FeatureFormat;
-import dev.millrace.wire.seal.DataKey;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.DataKey;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -89,7 +89,7 @@ final class SavedStore implements AutoCloseable {
 
   private final Path folder;
   private final MasterKeys keys = TestKeys.ring();
-  private final SealedContentStore content;
+  private final EncryptedContentStore content;
   final LocalFiles files;
   final FileRestore.Store restoring;
   private final List<BackupKey> earlierKeys = new ArrayList<>();
@@ -106,18 +106,18 @@ final class SavedStore implements AutoCloseable {
     records = new BackupRecords(catalog);
     var leases = new OpenVolumes(catalog, nodes.volumes(), LostChunks.NONE, new SecureRandom());
     content =
-        new SealedContentStore(
+        new EncryptedContentStore(
             catalog, nodes, leases, keys, ids, Clock.system(), new BufferPool(32 << 20));
     files = new LocalFiles(catalog, content, leases, ids, _ -> {});
     restoring = new FileRestore.Store(catalog, content, leases, keys, ids, clock);
     files.createBucket(LAB, Optional.empty());
-    repository().claim(new Marker("owner", Optional.empty(), List.of()));
+    repository().claim(new TargetMarker("owner", Optional.empty(), List.of()));
     new Records(catalog)
         .change(
             BackupRecords.TARGETS.put(
                 target.address(),
                 new BackupRecords.StoredTarget(
-                    new TargetSecrets(target.address(), Map.of(), key, List.of()).seal(keys),
+                    new TargetSecrets(target.address(), Map.of(), key, List.of()).encrypt(keys),
                     "owner",
                     clock.currentMillis(),
                     0,
@@ -187,14 +187,14 @@ final class SavedStore implements AutoCloseable {
   }
 
   BackupReport run(StartBackupTask request) {
-    VolumeFilling sameVolumes =
+    VolumeRestorer sameVolumes =
         (id, _, writer) ->
             writer.accept(catalog.query(new CatalogQuery.GetVolume(id)).orElseThrow());
     var source =
         new SnapshotWriter.Source(
             catalog,
             catalog::exportCheckpoint,
-            content.transfers().sealedChunks(),
+            content.transfers().encryptedChunks(),
             keys,
             clock,
             Map.of());
@@ -209,7 +209,8 @@ final class SavedStore implements AutoCloseable {
             () -> Optional.of(sameVolumes),
             new Duties(clock));
     try {
-      return new TaskWork(parts, repository().open(), folder.resolve("scratch"), UNWATCHED)
+      return new BackupTaskExecutor(
+              parts, repository().open(), folder.resolve("scratch"), UNWATCHED)
           .run(request);
     } catch (MillraceException e) {
       return BackupReport.failed(String.valueOf(e.getMessage()));
@@ -282,7 +283,7 @@ final class SavedStore implements AutoCloseable {
             Optional.empty(),
             UNWATCHED)
         .into(
-            new StoreRestore.Place(
+            new StoreRestore.Destination(
                 config,
                 folder.resolve("keys"),
                 Optional.empty(),

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Traces copies whose data was rewritten instead of shared, using their [SourceRecords].
-record CopyTrace(Findings findings, Evidence evidence) {
+record CopyTrace(TraceResults results, DerivationClassifier classifier) {
   void run(Catalog catalog) {
     CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_COPY, "")
         .forEach(record -> follow(record.value()));
@@ -25,35 +25,35 @@ record CopyTrace(Findings findings, Evidence evidence) {
     if (first.isLocal()) {
       // The archive's other files may contain other people's data.
       sources.stream()
-          .flatMap(file -> evidence.asLocal(file).stream())
+          .flatMap(file -> classifier.asLocal(file).stream())
           .reduce(Derivation::closer)
           .ifPresent(it ->
-              findings.expect(
+              results.expect(
                   copy.version(),
-                  it.atBest(Closeness.MIXED)
+                  it.atBest(DerivationDistance.MIXED)
                       .because("a shipped folder with the bytes of " + it.reason())));
       return;
     }
     // A copy with the same content as its source is compared with other files separately.
     Optional<Derivation> traced =
         sources.size() == 1 && first.content().equals(copy.content())
-            ? evidence.proven(first, () -> "").map(it -> it.because("a copy of " + it.reason()))
+            ? classifier.proven(first, () -> "").map(it -> it.because("a copy of " + it.reason()))
             : ofCopy(copy.takenBytes(), sources);
     traced.ifPresent(derivation -> {
-      findings.expect(copy, derivation);
+      results.expect(copy, derivation);
       if (copy.producer().isEmpty()) {
-        findings.expectContent(copy, derivation);
+        results.expectContent(copy, derivation);
       }
     });
     // Clients move large files with such copies, so the source belongs to the erasure if the copy
     // does. A copy that only possibly belongs says nothing about a job result, which is classified
     // by its inputs.
-    if (isWhole(copy, first) && !findings.isSpared(copy.version())) {
-      boolean upload = evidence.origins().result(first).isEmpty();
-      Derivation.closest(findings.named(copy.version()), findings.sharing(copy))
-          .filter(it -> upload || it.group().within(Closeness.MIXED))
+    if (isWhole(copy, first) && !results.isSpared(copy.version())) {
+      boolean upload = classifier.origins().result(first).isEmpty();
+      Derivation.closest(results.named(copy.version()), results.sharing(copy))
+          .filter(it -> upload || it.group().within(DerivationDistance.MIXED))
           .ifPresent(
-              it -> findings.expect(first, it.because("a copy or another name of " + it.reason())));
+              it -> results.expect(first, it.because("a copy or another name of " + it.reason())));
     }
   }
 
@@ -75,8 +75,9 @@ record CopyTrace(Findings findings, Evidence evidence) {
   }
 
   private Optional<Derivation> ofSource(Source source) {
-    return evidence
+    return classifier
         .proven(source, () -> "")
-        .or(() -> evidence.suspected(source).map(it -> it.because("a file (" + it.reason() + ")")));
+        .or(() ->
+            classifier.suspected(source).map(it -> it.because("a file (" + it.reason() + ")")));
   }
 }

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Optional;
 
 /// How closely something is related to the files being erased, and the reason to show the user.
-record Derivation(Closeness group, String reason) {
+record Derivation(DerivationDistance group, String reason) {
   Derivation because(String other) {
     return new Derivation(group, other);
   }
 
   /// Returns this derivation, weakened if necessary so that it is no closer than `limit`.
-  Derivation atBest(Closeness limit) {
+  Derivation atBest(DerivationDistance limit) {
     return group.within(limit) ? new Derivation(limit, reason) : this;
   }
 
@@ -37,13 +37,16 @@ record Derivation(Closeness group, String reason) {
   static Optional<Derivation> ofAll(List<Optional<Derivation>> sources) {
     boolean allOwn =
         sources.stream()
-            .allMatch(source -> source.filter(it -> it.group == Closeness.OWN).isPresent());
+            .allMatch(
+                source -> source.filter(it -> it.group == DerivationDistance.OWN).isPresent());
     return sources.stream()
         .flatMap(Optional::stream)
         .reduce(Derivation::closer)
         .map(closest ->
             allOwn || sources.size() == 1
                 ? closest
-                : closest.atBest(Closeness.MIXED).because(closest.reason + " and other files"));
+                : closest
+                    .atBest(DerivationDistance.MIXED)
+                    .because(closest.reason + " and other files"));
   }
 }

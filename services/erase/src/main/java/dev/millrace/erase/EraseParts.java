@@ -5,7 +5,7 @@ import dev.millrace.base.IdSource;
 import dev.millrace.content.ContentStore;
 import dev.millrace.content.ErasedListFile;
 import dev.millrace.net.Catalog;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 
 /// The dependencies of an erasure, which doesn't close any of them.
 public record EraseParts(

@@ -9,7 +9,7 @@ import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
 import dev.millrace.model.VersionId;
 import dev.millrace.net.Catalog;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.sharing.FileLinks;
 import dev.millrace.sharing.FileLinks.FileLink;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The actions that an erasure takes on the findings of a [Trace].
+/// The actions that an erasure takes on the findings of an [ErasureTrace].
 ///
 /// @param versions the versions to destroy
 /// @param locked the versions that would be destroyed if they weren't locked
@@ -41,45 +41,45 @@ record ErasePlan(
   /// @param named the scopes whose links are revoked, whatever they point to
   static ErasePlan of(
       Catalog catalog,
-      Subject subject,
+      ErasureScope erasureScope,
       List<KeyScope> named,
-      Findings findings,
+      TraceResults results,
       Group upTo,
       long nowMillis) {
     Map<Boolean, List<TracedVersion>> byWanted =
-        findings.existing().stream()
+        results.existing().stream()
             .collect(Collectors.partitioningBy(it -> it.lead().group().within(upTo)));
     List<TracedVersion> wanted = byWanted.getOrDefault(true, List.of());
-    Predicate<TracedVersion> isLocked = it -> findings.lockOf(it).holds(nowMillis, false);
+    Predicate<TracedVersion> isLocked = it -> results.lockOf(it).holds(nowMillis, false);
     List<FileAnalysis> analyses =
         new FileAnalyses(catalog)
             .all()
             .filter(one -> {
               long millis = startMillis(catalog, one, nowMillis);
-              return isNamed(catalog, subject, one.result(), millis)
-                  || findings
+              return isNamed(catalog, erasureScope, one.result(), millis)
+                  || results
                       .job(one.job())
                       .map(job -> job.whole().group().within(upTo))
-                      .orElseGet(() -> isNamed(catalog, subject, one.mainFile(), millis));
+                      .orElseGet(() -> isNamed(catalog, erasureScope, one.mainFile(), millis));
             })
             .toList();
     Stream<FileLink> byName =
         new FileLinks(catalog)
             .within(named).stream()
-                .filter(link -> subject.names(link.scope(), link.createdMillis()));
+                .filter(link -> erasureScope.names(link.scope(), link.createdMillis()));
     return new ErasePlan(
         wanted.stream().filter(isLocked.negate()).toList(),
         wanted.stream().filter(isLocked).toList(),
         byWanted.getOrDefault(false, List.of()),
-        findings.jobs().stream().filter(job -> job.closest().group().within(upTo)).toList(),
+        results.jobs().stream().filter(job -> job.closest().group().within(upTo)).toList(),
         analyses,
         Stream.concat(byName, linksTo(catalog, wanted)).distinct().toList(),
-        findings.existing().stream()
+        results.existing().stream()
             .filter(it -> !it.bucket().system() && !it.name().folder())
             .filter(it ->
                 !named.isEmpty() && named.stream().noneMatch(scope -> scope.covers(it.name())))
             .filter(it ->
-                new Versions(catalog)
+                new UncheckedVersionLookup(catalog)
                     .current(it.name())
                     .anyMatch(now -> now.version().equals(it.id())))
             .map(TracedVersion::id)
@@ -88,15 +88,17 @@ record ErasePlan(
 
   /// Returns whether a scope belongs to the erasure by name. In an earlier state of the catalog,
   /// the name may belong to a file that was later moved away.
-  private static boolean isNamed(Catalog catalog, Subject subject, KeyScope scope, long millis) {
-    var versions = new Versions(catalog);
-    return subject.names(scope, millis)
+  private static boolean isNamed(
+      Catalog catalog, ErasureScope erasureScope, KeyScope scope, long millis) {
+    var versions = new UncheckedVersionLookup(catalog);
+    return erasureScope.names(scope, millis)
         && versions
             .current(scope)
             .limit(1)
             .flatMap(file -> versions.find(file.in(scope.bucket())).stream())
             .allMatch(file ->
-                subject.derivation(file).isPresent() || !subject.names(scope, file.storedMillis()));
+                erasureScope.derivation(file).isPresent()
+                    || !erasureScope.names(scope, file.storedMillis()));
   }
 
   /// Returns when an analysis started. Time-ordered ids stay in the future after a clock was ahead,
@@ -105,7 +107,7 @@ record ErasePlan(
     long millis = IdSource.millis(analysis.job().value());
     return millis <= nowMillis
         ? millis
-        : new Versions(catalog)
+        : new UncheckedVersionLookup(catalog)
             .current(analysis.result())
             .limit(1)
             .mapToLong(Listed::storedMillis)
@@ -133,7 +135,7 @@ record ErasePlan(
             .filter(link ->
                 link.version()
                     .or(() ->
-                        new Versions(catalog)
+                        new UncheckedVersionLookup(catalog)
                             .list(link.scope(), true, Optional.empty())
                             .filter(it -> !it.deleteMarker())
                             .map(Listed::version)

@@ -5,7 +5,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.operation.EraseOperations.Item;
 import dev.millrace.content.erased.ErasedList;
-import dev.millrace.content.erased.Marks;
+import dev.millrace.content.erased.ErasureHashes;
 import dev.millrace.files.FolderDeletions;
 import dev.millrace.files.uploads.UnfinishedUpload;
 import dev.millrace.model.JobId;
@@ -13,7 +13,7 @@ import dev.millrace.model.KeyScope;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.wire.FeatureFormat;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -46,7 +46,8 @@ final class Eraser {
   private static final int COMMAND_RECORDS = 250;
 
   /// The result of one search.
-  record Round(NamedFiles named, Trace trace, ErasePlan plan, List<UnfinishedUpload> uploads) {
+  record Round(
+      NamedFiles named, ErasureTrace trace, ErasePlan plan, List<UnfinishedUpload> uploads) {
     List<Item> items() {
       return Stream.concat(
               plan.items().stream(),
@@ -60,7 +61,7 @@ final class Eraser {
   private final EraseParts parts;
   private final EraseOrder order;
   private final Records records;
-  private final Versions versions;
+  private final UncheckedVersionLookup versions;
   private final String keyPrefix;
   private final Set<Item> destroyed = new LinkedHashSet<>();
 
@@ -68,8 +69,8 @@ final class Eraser {
     this.parts = parts;
     this.order = order;
     this.records = new Records(parts.catalog());
-    this.versions = new Versions(parts.catalog());
-    this.keyPrefix = Marks.name(order.target()) + "/";
+    this.versions = new UncheckedVersionLookup(parts.catalog());
+    this.keyPrefix = ErasureHashes.name(order.target()) + "/";
   }
 
   /// Finds what remains to be erased, without changing anything.
@@ -81,15 +82,16 @@ final class Eraser {
             order,
             new FormerNames(
                 parts.catalog(), order.target(), order::covers, order.storedUntilMillis()),
-            new RenamedAway(
+            new RenamedFileHistory(
                 parts,
                 order,
                 earlier.stream()
                     .filter(it -> order.covers(it.name()))
                     .collect(Collectors.toMap(TracedVersion::id, TracedVersion::lead))));
     var trace =
-        new Trace(parts.catalog(), parts.keys(), Optional.of(parts.content()), named, MAX_VERSIONS);
-    earlier.stream().filter(it -> !order.excepts(it.name())).forEach(trace.findings()::add);
+        new ErasureTrace(
+            parts.catalog(), parts.keys(), Optional.of(parts.content()), named, MAX_VERSIONS);
+    earlier.stream().filter(it -> !order.excepts(it.name())).forEach(trace.results()::add);
     List<UnfinishedUpload> uploads =
         UnfinishedUpload.within(parts.catalog(), order.target()).stream()
             .filter(upload ->
@@ -102,10 +104,11 @@ final class Eraser {
           .list(upload.parts(), true, Optional.empty())
           .forEach(part ->
               trace
-                  .findings()
+                  .results()
                   .expect(
                       part.version(),
-                      new Derivation(Closeness.OWN, "a part of an upload to " + upload.file())));
+                      new Derivation(
+                          DerivationDistance.OWN, "a part of an upload to " + upload.file())));
     }
     trace.run();
     return new Round(
@@ -115,7 +118,7 @@ final class Eraser {
             parts.catalog(),
             named,
             List.of(order.target()),
-            trace.findings(),
+            trace.results(),
             order.upTo(),
             parts.clock().earliestMillis()),
         uploads);
@@ -129,7 +132,7 @@ final class Eraser {
   ///   their results
   /// @return the last search
   Round finish(String id, Round first, Consumer<JobId> cancel) {
-    var destruction = new Destruction(parts.catalog(), parts.ids());
+    var executor = new ErasePlanExecutor(parts.catalog(), parts.ids());
     Map<JobId, TracedJob> jobs = new HashMap<>();
     Round round = first;
     for (int count = 0; count < MAX_ROUNDS; count++) {
@@ -140,14 +143,14 @@ final class Eraser {
         }
       }
       round.uploads().forEach(upload -> upload.abort().run());
-      destruction.run(round.plan());
+      executor.run(round.plan());
       destroyed.addAll(round.items());
       round = search();
       if (round.plan().versions().isEmpty()
           && round.plan().jobs().stream().map(TracedJob::id).allMatch(jobs::containsKey)) {
         round.plan().items(round.plan().locked()).forEach(destroyed::remove);
-        destruction.forget(List.copyOf(jobs.values()));
-        destruction.removeLoneMarkers(order.target());
+        executor.forget(List.copyOf(jobs.values()));
+        executor.removeLoneMarkers(order.target());
         end(id, round);
         return round;
       }
@@ -170,7 +173,7 @@ final class Eraser {
   }
 
   private void store(Round round) {
-    List<TracedVersion> found = round.trace().findings().existing();
+    List<TracedVersion> found = round.trace().results().existing();
     boolean all =
         found.stream().noneMatch(TracedVersion::untraced)
             || records.inForce(FeatureFormat.RELEASE_05);

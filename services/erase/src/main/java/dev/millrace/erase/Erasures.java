@@ -1,6 +1,6 @@
 package dev.millrace.erase;
 
-import static dev.millrace.records.Versions.unlessMissing;
+import static dev.millrace.records.UncheckedVersionLookup.unlessMissing;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -23,13 +23,13 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
 import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.model.catalog.FormerName;
+import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.model.task.LogRequest;
-import dev.millrace.monitoring.backup.BackupRemains;
+import dev.millrace.monitoring.backup.BackupWithErasedData;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.audit.Audit;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -150,13 +150,13 @@ public final class Erasures implements AutoCloseable {
     requireNoMove(target);
     // The catalog's time can be ahead of this clock.
     OptionalLong newestMillis =
-        new Versions(parts.catalog())
+        new UncheckedVersionLookup(parts.catalog())
             .list(target, true, Optional.empty())
             .mapToLong(Listed::storedMillis)
             .max();
     long nowMillis =
-        FormerName.arriving(parts.catalog()::query, target)
-            .mapToLong(FormerName::timeMillis)
+        MoveRecord.arriving(parts.catalog()::query, target)
+            .mapToLong(MoveRecord::timeMillis)
             .reduce(Math.max(parts.clock().latestMillis(), newestMillis.orElse(0)), Math::max);
     long untilMillis = Math.min(nowMillis, request.storedUntilMillis().orElse(nowMillis));
     var order = new EraseOrder(target, request.upTo(), request.except(), untilMillis);
@@ -165,12 +165,12 @@ public final class Erasures implements AutoCloseable {
     List<Item> items = round.items();
     if (newestMillis.isEmpty()
         && items.isEmpty()
-        && round.trace().findings().existing().isEmpty()
+        && round.trace().results().existing().isEmpty()
         && !reachesBackups(order)) {
       throw nothingThere(target);
     }
-    var sources = new OtherSources(parts.catalog(), round);
-    boolean backedUp = !BackupRemains.of(parts.catalog(), nowMillis).isEmpty();
+    var sources = new OtherRecoverySources(parts.catalog(), round);
+    boolean backedUp = !BackupWithErasedData.of(parts.catalog(), nowMillis).isEmpty();
     List<Item> elsewhere =
         Stream.concat(sources.inputs(), backedUp ? sources.mixedInSnapshots() : Stream.empty())
             .toList();
@@ -198,8 +198,8 @@ public final class Erasures implements AutoCloseable {
                           .formatted(it.name()),
                       Optional.empty())));
     }
-    remains.addAll(Remains.of(parts, round));
-    Findings left = round.trace().findings();
+    remains.addAll(RemainingData.of(parts, round));
+    TraceResults left = round.trace().results();
     return new Erasure(
         target.toString(),
         request.dryRun(),
@@ -248,8 +248,8 @@ public final class Erasures implements AutoCloseable {
 
   private MillraceException nothingThere(KeyScope target) {
     String why =
-        FormerName.leaving(parts.catalog()::query, target)
-            .max(Comparator.comparingLong(FormerName::sequence))
+        MoveRecord.movesFrom(parts.catalog()::query, target)
+            .max(Comparator.comparingLong(MoveRecord::sequence))
             .map(move ->
                 ", and %s was moved to %s: erase a moved file by its current name"
                     .formatted(

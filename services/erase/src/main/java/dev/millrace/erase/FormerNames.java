@@ -4,7 +4,7 @@ import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.catalog.FormerName;
+import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.net.Catalog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /// Works out which versions belong to the target of an erasure when files have been moved. A path
 /// alone can't decide this, because several files may have used it in turn. This class follows
-/// version IDs through the catalog's [FormerName] records, so it works even if the versions no
+/// version IDs through the catalog's [MoveRecord] records, so it works even if the versions no
 /// longer exist. Not thread-safe.
 ///
 /// For example, `ann/` is erased after these moves, each of which took a file's whole history:
@@ -40,7 +40,7 @@ final class FormerNames {
   ///
   /// @param whole whether the file's whole history continued to the target. `mv` moves only one
   ///   version
-  private record Hop(FormerName move, Set<VersionId> ids, boolean whole) {}
+  private record Hop(MoveRecord move, Set<VersionId> ids, boolean whole) {}
 
   private final Catalog catalog;
   private final Set<Hop> hops = new HashSet<>();
@@ -68,20 +68,20 @@ final class FormerNames {
   /// @param untilMillis the cutoff time. Anything moved into the target later doesn't belong to it
   FormerNames(Catalog catalog, KeyScope target, Predicate<KeyScope> inside, long untilMillis) {
     this.catalog = catalog;
-    List<FormerName> moves = touching(target);
-    for (FormerName move : moves) {
+    List<MoveRecord> moves = movesInvolving(target);
+    for (MoveRecord move : moves) {
       boolean late = move.timeMillis() > untilMillis && !inside.test(move.from());
       if (!inside.test(move.to()) || late) {
-        foreign.addAll(brought(move));
+        foreign.addAll(versionsMovedIn(move));
       } else if (!inside.test(move.from())) {
-        brought(move).forEach(foreign::remove);
+        versionsMovedIn(move).forEach(foreign::remove);
       }
       if (late) {
         lateNames.add(move.to());
       }
     }
-    for (FormerName move : moves) {
-      Set<VersionId> ids = new HashSet<>(brought(move));
+    for (MoveRecord move : moves) {
+      Set<VersionId> ids = new HashSet<>(versionsMovedIn(move));
       if (ids.removeIf(foreign::contains) && inside.test(move.from())) {
         vacatedMillis.put(move.from(), move.timeMillis());
         move.copy().ifPresent(_ -> renamedAway.addAll(move.versions()));
@@ -92,23 +92,24 @@ final class FormerNames {
     }
     formerMillis.keySet().removeIf(target::covers);
     formerMillis.keySet().stream()
-        .flatMap(name -> touching(name).stream().filter(it -> it.whole() || it.from().equals(name)))
+        .flatMap(name ->
+            movesInvolving(name).stream().filter(it -> it.whole() || it.from().equals(name)))
         .flatMap(move -> move.versions().stream())
         .filter(id -> !own.contains(id))
         .forEach(foreign::add);
   }
 
   /// Returns the moves from and to a scope, oldest first.
-  private List<FormerName> touching(KeyScope scope) {
+  private List<MoveRecord> movesInvolving(KeyScope scope) {
     return Stream.concat(
-            FormerName.leaving(catalog::query, scope), FormerName.arriving(catalog::query, scope))
+            MoveRecord.movesFrom(catalog::query, scope), MoveRecord.arriving(catalog::query, scope))
         .distinct()
-        .sorted(Comparator.comparingLong(FormerName::sequence))
+        .sorted(Comparator.comparingLong(MoveRecord::sequence))
         .toList();
   }
 
   /// Returns the versions that a move placed under the new name.
-  static List<VersionId> brought(FormerName move) {
+  static List<VersionId> versionsMovedIn(MoveRecord move) {
     return move.copy().map(List::of).orElse(move.versions());
   }
 
@@ -116,7 +117,7 @@ final class FormerNames {
     Deque<Hop> open = new ArrayDeque<>(List.of(last));
     while (!open.isEmpty()) {
       Hop hop = open.pop();
-      FormerName move = hop.move;
+      MoveRecord move = hop.move;
       if (!hops.add(hop)) {
         continue;
       }
@@ -128,7 +129,7 @@ final class FormerNames {
       Set<VersionId> before = whole || !move.whole() ? Set.copyOf(move.versions()) : hop.ids;
       earlier(catalog, move.from(), move.sequence())
           .forEach(it -> {
-            Set<VersionId> ids = new HashSet<>(brought(it));
+            Set<VersionId> ids = new HashSet<>(versionsMovedIn(it));
             ids.retainAll(before);
             if (!ids.isEmpty()) {
               open.push(new Hop(it, ids, whole));
@@ -137,8 +138,8 @@ final class FormerNames {
     }
   }
 
-  private static Stream<FormerName> earlier(Catalog catalog, KeyScope name, long sequence) {
-    return FormerName.arriving(catalog::query, name)
+  private static Stream<MoveRecord> earlier(Catalog catalog, KeyScope name, long sequence) {
+    return MoveRecord.arriving(catalog::query, name)
         .filter(it -> it.to().equals(name) && it.sequence() < sequence);
   }
 
@@ -151,7 +152,7 @@ final class FormerNames {
   static List<KeyScope> upTo(Catalog catalog, KeyScope name, VersionId id) {
     List<KeyScope> names = new ArrayList<>(List.of(name));
     for (long sequence = Long.MAX_VALUE; ; ) {
-      Optional<FormerName> move =
+      Optional<MoveRecord> move =
           earlier(catalog, names.getLast(), sequence)
               .filter(it -> it.whole() && it.versions().contains(id))
               .reduce((_, later) -> later);
@@ -165,7 +166,7 @@ final class FormerNames {
 
   /// Returns the current name of the file that had the given name at the given time.
   static KeyScope present(Catalog catalog, KeyScope name, long millis) {
-    return FormerName.leaving(catalog::query, name)
+    return MoveRecord.movesFrom(catalog::query, name)
         .filter(move -> move.whole() && move.timeMillis() >= millis)
         .findFirst()
         .map(move -> present(catalog, move))
@@ -173,17 +174,18 @@ final class FormerNames {
   }
 
   /// Returns the current name of the file that a move placed.
-  static KeyScope present(Catalog catalog, FormerName move) {
+  static KeyScope present(Catalog catalog, MoveRecord move) {
     var key = new ObjectKey(move.to().path());
-    var newest = new ObjectRef(move.to().bucket(), key, Optional.of(brought(move).getFirst()));
-    ObjectRef last = FormerName.present(catalog::query, newest);
+    var newest =
+        new ObjectRef(move.to().bucket(), key, Optional.of(versionsMovedIn(move).getFirst()));
+    ObjectRef last = MoveRecord.present(catalog::query, newest);
     return KeyScope.of(last.bucket(), last.key());
   }
 
   /// The moves that have brought files to the target, newest first.
-  List<FormerName> moves() {
-    List<FormerName> moves = new ArrayList<>(hops.stream().map(Hop::move).distinct().toList());
-    moves.sort(Comparator.comparingLong(FormerName::sequence).reversed());
+  List<MoveRecord> moves() {
+    List<MoveRecord> moves = new ArrayList<>(hops.stream().map(Hop::move).distinct().toList());
+    moves.sort(Comparator.comparingLong(MoveRecord::sequence).reversed());
     return moves;
   }
 

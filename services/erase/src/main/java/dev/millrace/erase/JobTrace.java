@@ -1,6 +1,6 @@
 package dev.millrace.erase;
 
-import static dev.millrace.records.Versions.unlessMissing;
+import static dev.millrace.records.UncheckedVersionLookup.unlessMissing;
 
 import dev.millrace.base.Limits;
 import dev.millrace.model.BucketName;
@@ -15,12 +15,12 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ProgramFiles;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.model.catalog.FormerName;
+import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.model.catalog.SourceRecords.Source;
 import dev.millrace.net.Catalog;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,7 +33,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Makes one pass over all jobs, and adds those that read a traced version to the findings.
-record JobTrace(Catalog catalog, Subject subject, Findings findings, Evidence evidence) {
+record JobTrace(
+    Catalog catalog, ErasureScope scope, TraceResults results, DerivationClassifier classifier) {
   /// Visits the jobs oldest first, so that one pass follows a chain of any length.
   void run() {
     List<JobId> ids =
@@ -42,15 +43,15 @@ record JobTrace(Catalog catalog, Subject subject, Findings findings, Evidence ev
             .map(Job::id)
             .toList();
     Set<String> names =
-        findings.existing().stream()
-            .filter(it -> subject.names(it.name(), it.createdMillis()))
+        results.existing().stream()
+            .filter(it -> scope.names(it.name(), it.createdMillis()))
             .map(it -> KeyPaths.name(it.key().value()))
             .collect(Collectors.toSet());
     Set<ContentTag> unscanned = new HashSet<>();
     for (JobId id : ids.reversed()) {
       unlessMissing(() -> catalog.query(new CatalogQuery.GetJob(id)))
           .flatMap(job -> new Inputs(job, names, unscanned).trace())
-          .ifPresent(findings::add);
+          .ifPresent(results::add);
     }
   }
 
@@ -89,7 +90,7 @@ record JobTrace(Catalog catalog, Subject subject, Findings findings, Evidence ev
     Optional<TracedJob> trace() {
       return job.reusedFrom().isEmpty()
           ? ofInputs()
-          : findings
+          : results
               .job(job.reusedFrom().get())
               .map(origin -> origin.reusedBy(job))
               .or(() -> table.flatMap(_ -> ofInputs()));
@@ -119,7 +120,7 @@ record JobTrace(Catalog catalog, Subject subject, Findings findings, Evidence ev
             Map<Integer, Derivation> byMark =
                 spec.program().settings().each()
                         && table.isEmpty()
-                        && whole.group() != Closeness.OWN
+                        && whole.group() != DerivationDistance.OWN
                     ? outputs(inputs, further)
                     : Map.of();
             Map<String, Derivation> byPath = new HashMap<>();
@@ -154,37 +155,38 @@ record JobTrace(Catalog catalog, Subject subject, Findings findings, Evidence ev
       KeyScope name = KeyScope.of(input.bucket(), input.key());
       Optional<Source> source = Optional.ofNullable(sources.get(id));
       if (source.filter(Source::isLocal).isPresent()) {
-        return evidence.asLocal(source.get());
+        return classifier.asLocal(source.get());
       }
-      if (findings.isSpared(id)) {
+      if (results.isSpared(id)) {
         return Optional.empty();
       }
-      Optional<Closeness> named = subject.ofEarlier(id, name, job.createdMillis());
-      if (named.equals(Optional.of(Closeness.OWN))
+      Optional<DerivationDistance> named = scope.ofEarlier(id, name, job.createdMillis());
+      if (named.equals(Optional.of(DerivationDistance.OWN))
           && source.isPresent()
           && mayBeRenamed(source.get(), name)) {
-        named = Optional.of(Closeness.POSSIBLE);
+        named = Optional.of(DerivationDistance.POSSIBLE);
       }
       Supplier<String> key = () -> FormerNames.first(catalog, name, id).path();
-      Optional<TracedJob> writer = findings.writerOf(id);
+      Optional<TracedJob> writer = results.writerOf(id);
       return Derivation.closest(
               named.map(group -> new Derivation(group, "")),
-              findings.derivation(id),
+              results.derivation(id),
               source.isPresent()
-                  ? evidence.proven(source.get(), key)
+                  ? classifier.proven(source.get(), key)
                   : writer.flatMap(it -> it.ofResult(id, Optional.empty(), key)),
-              writer.isPresent() || findings.has(id) ? Optional.empty() : ofGone(input, source))
+              writer.isPresent() || results.has(id) ? Optional.empty() : ofGone(input, source))
           .map(derivation -> derivation.because(name.toString()));
     }
 
     /// Returns whether a named input no longer exists and its content may now belong to another
     /// file. An S3 rename in an unversioned bucket leaves no other evidence.
     private boolean mayBeRenamed(Source source, KeyScope name) {
-      if (findings.expectContent(source, Subject.NAMED.because("a former version of " + name))) {
+      if (results.expectContent(
+          source, ErasureScope.NAMED.because("a former version of " + name))) {
         unscanned.add(source.content());
       }
-      return !findings.has(source.version())
-          && (unscanned.contains(source.content()) || findings.hasTwin(source));
+      return !results.has(source.version())
+          && (unscanned.contains(source.content()) || results.hasTwin(source));
     }
 
     /// Traces an input that no longer exists, and that the version scan therefore can't have seen.
@@ -194,9 +196,9 @@ record JobTrace(Catalog catalog, Subject subject, Findings findings, Evidence ev
       }
       Optional<Derivation> suspected =
           source
-              .filter(it -> Evidence.isLocalCopy(input.bucket(), it))
-              .flatMap(evidence::asLocal)
-              .or(() -> evidence.suspected(source.get()));
+              .filter(it -> DerivationClassifier.isLocalCopy(input.bucket(), it))
+              .flatMap(classifier::asLocal)
+              .or(() -> classifier.suspected(source.get()));
       return suspected.isPresent() && isGone(input) ? suspected : Optional.empty();
     }
 
@@ -205,12 +207,14 @@ record JobTrace(Catalog catalog, Subject subject, Findings findings, Evidence ev
       return input.bucket().equals(BucketName.INPUTS)
               && names.contains(KeyPaths.name(input.key().value()))
               && isGone(input)
-          ? Optional.of(new Derivation(Closeness.POSSIBLE, ""))
+          ? Optional.of(new Derivation(DerivationDistance.POSSIBLE, ""))
           : Optional.empty();
     }
 
     private boolean isGone(ObjectRef input) {
-      return new Versions(catalog).find(FormerName.present(catalog::query, input)).isEmpty();
+      return new UncheckedVersionLookup(catalog)
+          .find(MoveRecord.present(catalog::query, input))
+          .isEmpty();
     }
   }
 }

@@ -5,10 +5,10 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.catalog.FormerName;
+import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.feed.Feed;
 import dev.millrace.rules.RuleRecords;
 import java.util.Comparator;
@@ -25,7 +25,7 @@ record NameRemoval(Catalog catalog, IdSource ids) {
 
   /// Removes the names within the scopes that have no versions left.
   void run(Set<KeyScope> scopes) {
-    var versions = new Versions(catalog);
+    var versions = new UncheckedVersionLookup(catalog);
     forgetMoves(scopes);
     for (BucketName bucket : scopes.stream().map(KeyScope::bucket).distinct().toList()) {
       Predicate<ObjectKey> gone =
@@ -46,16 +46,16 @@ record NameRemoval(Catalog catalog, IdSource ids) {
             new FormerNames(catalog, scope, scope::covers, Long.MAX_VALUE).moves().stream())
         .filter(this::isGone)
         .distinct()
-        .sorted(Comparator.comparingLong(FormerName::sequence))
+        .sorted(Comparator.comparingLong(MoveRecord::sequence))
         .gather(Gatherers.windowFixed(COMMAND_MOVES))
         .forEach(moves ->
             new Records(catalog)
                 .change(moves.stream().flatMap(it -> it.deletion().stream()).toList()));
   }
 
-  private boolean isGone(FormerName move) {
-    List<VersionId> ids = FormerNames.brought(move);
-    return new Versions(catalog)
+  private boolean isGone(MoveRecord move) {
+    List<VersionId> ids = FormerNames.versionsMovedIn(move);
+    return new UncheckedVersionLookup(catalog)
         .list(FormerNames.present(catalog, move), true, Optional.empty())
         .noneMatch(it -> !it.deleteMarker() && ids.contains(it.version()));
   }

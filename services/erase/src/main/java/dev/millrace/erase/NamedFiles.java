@@ -3,14 +3,14 @@ package dev.millrace.erase;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.catalog.FormerName;
+import dev.millrace.model.catalog.MoveRecord;
 import java.util.List;
 import java.util.Optional;
 
 /// The files that an [EraseOrder] refers to, under their current and former names. A file that was
 /// moved out of the target doesn't count.
-record NamedFiles(EraseOrder order, FormerNames former, RenamedAway renamedAway)
-    implements Subject {
+record NamedFiles(EraseOrder order, FormerNames former, RenamedFileHistory fileHistory)
+    implements ErasureScope {
   @Override
   public boolean names(KeyScope name, long millis) {
     return order.names(name, millis) && !former.arrivedLate(name);
@@ -24,34 +24,34 @@ record NamedFiles(EraseOrder order, FormerNames former, RenamedAway renamedAway)
             && version.storedMillis() <= order.storedUntilMillis()
             && (order.excepts(name) || !former.foreign().contains(version.id()));
     return named
-        ? renamedAway.derivation(version.id()).or(() -> Optional.of(NAMED))
+        ? fileHistory.derivation(version.id()).or(() -> Optional.of(NAMED))
         : Optional.empty();
   }
 
   /// A version that was deleted before a move appears in no move record, and may belong to any
   /// earlier file with that name.
   @Override
-  public Optional<Closeness> ofEarlier(VersionId id, KeyScope name, long millis) {
-    if (former.foreign().contains(id) || renamedAway.derivation(id).isPresent()) {
+  public Optional<DerivationDistance> ofEarlier(VersionId id, KeyScope name, long millis) {
+    if (former.foreign().contains(id) || fileHistory.derivation(id).isPresent()) {
       return Optional.empty();
     }
     if (former.own().contains(id)) {
-      return Optional.of(Closeness.OWN);
+      return Optional.of(DerivationDistance.OWN);
     }
     if (former.movedSince(name, millis)) {
-      return Optional.of(Closeness.POSSIBLE);
+      return Optional.of(DerivationDistance.POSSIBLE);
     }
-    return order.names(name, millis) ? Optional.of(Closeness.OWN) : Optional.empty();
+    return order.names(name, millis) ? Optional.of(DerivationDistance.OWN) : Optional.empty();
   }
 
   @Override
-  public boolean spares(StoredVersion version) {
+  public boolean exempts(StoredVersion version) {
     return order.excepts(KeyScope.of(version.bucket(), version.key()))
-        || renamedAway.isExcepted(version.id());
+        || fileHistory.isExcepted(version.id());
   }
 
   @Override
-  public List<FormerName> moves() {
+  public List<MoveRecord> moves() {
     return former.moves();
   }
 }

@@ -3,8 +3,8 @@ package dev.millrace.erase;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.catalog.FormerName;
-import dev.millrace.records.Versions;
+import dev.millrace.model.catalog.MoveRecord;
+import dev.millrace.records.UncheckedVersionLookup;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -28,9 +28,9 @@ final class RenameTrace {
   /// A copy is a rename when its source is deleted within this time.
   private static final long RENAME_MILLIS = 60_000;
 
-  private final Versions versions;
-  private final Subject subject;
-  private final Findings findings;
+  private final UncheckedVersionLookup versions;
+  private final ErasureScope scope;
+  private final TraceResults results;
 
   /// The versions that the named files had under other names.
   private final Set<VersionId> renamed = new HashSet<>();
@@ -38,10 +38,10 @@ final class RenameTrace {
   /// The earlier versions found by the last run.
   private final Set<VersionId> earlier = new HashSet<>();
 
-  RenameTrace(Versions versions, Subject subject, Findings findings) {
+  RenameTrace(UncheckedVersionLookup versions, ErasureScope scope, TraceResults results) {
     this.versions = versions;
-    this.subject = subject;
-    this.findings = findings;
+    this.scope = scope;
+    this.results = results;
   }
 
   /// Guesses whether a copy was a rename, from the times of the source version, the copy and the
@@ -54,13 +54,11 @@ final class RenameTrace {
 
   void run() {
     Collection<List<TracedVersion>> groups =
-        findings.existing().stream()
-            .collect(Collectors.groupingBy(TracedVersion::storage))
-            .values();
+        results.existing().stream().collect(Collectors.groupingBy(TracedVersion::storage)).values();
     groups.forEach(this::confirmEarlier);
     Map<VersionId, TracedVersion> existing =
-        findings.existing().stream().collect(Collectors.toMap(TracedVersion::id, it -> it));
-    subject.moves().stream().filter(move -> !move.whole()).forEach(it -> follow(it, existing));
+        results.existing().stream().collect(Collectors.toMap(TracedVersion::id, it -> it));
+    scope.moves().stream().filter(move -> !move.whole()).forEach(it -> follow(it, existing));
     int before;
     do {
       before = renamed.size();
@@ -73,23 +71,23 @@ final class RenameTrace {
 
   /// Follows a recorded rename. If the copy no longer exists, its source is treated like an earlier
   /// version, because it may have become another file.
-  private void follow(FormerName move, Map<VersionId, TracedVersion> existing) {
+  private void follow(MoveRecord move, Map<VersionId, TracedVersion> existing) {
     VersionId copy = move.copy().orElseThrow();
     VersionId source = move.versions().getFirst();
     String reason = "under the former name of " + move.to();
-    Optional<Derivation> derivation = findings.derivation(copy);
+    Optional<Derivation> derivation = results.derivation(copy);
     if (derivation.isPresent()) {
-      findings.expect(source, derivation.get().because("a version " + reason));
-    } else if (!findings.isSpared(copy) && findings.derivation(source).isEmpty()) {
-      findings.expect(source, new Derivation(Closeness.POSSIBLE, "a version " + reason));
-      if (subject
+      results.expect(source, derivation.get().because("a version " + reason));
+    } else if (!results.isSpared(copy) && results.derivation(source).isEmpty()) {
+      results.expect(source, new Derivation(DerivationDistance.POSSIBLE, "a version " + reason));
+      if (scope
           .ofEarlier(copy, move.to(), move.timeMillis())
-          .equals(Optional.of(Closeness.OWN))) {
+          .equals(Optional.of(DerivationDistance.OWN))) {
         earlier.add(source);
       }
     }
     TracedVersion version = existing.get(source);
-    if (version != null && !subject.names(version.name(), version.createdMillis())) {
+    if (version != null && !scope.names(version.name(), version.createdMillis())) {
       followBack(version, version.lead(), move.to());
     }
   }
@@ -101,7 +99,7 @@ final class RenameTrace {
         expect(
             after(versions.history(source.bucket(), source.key()), source),
             "an earlier version, under the former name of " + nextName);
-    if (derivation.group() == Closeness.OWN) {
+    if (derivation.group() == DerivationDistance.OWN) {
       renamed.add(source.id());
       earlier.addAll(ids);
     }
@@ -113,7 +111,8 @@ final class RenameTrace {
   private void confirmEarlier(List<TracedVersion> copies) {
     for (TracedVersion version : copies) {
       if (earlier.remove(version.id()) && copies.stream().noneMatch(this::isCurrent)) {
-        findings.expect(version.id(), new Derivation(Closeness.OWN, version.lead().reason()));
+        results.expect(
+            version.id(), new Derivation(DerivationDistance.OWN, version.lead().reason()));
         renamed.add(version.id());
       }
     }
@@ -127,7 +126,7 @@ final class RenameTrace {
   }
 
   private boolean isOfFile(TracedVersion version) {
-    return renamed.contains(version.id()) || subject.names(version.name(), version.createdMillis());
+    return renamed.contains(version.id()) || scope.names(version.name(), version.createdMillis());
   }
 
   private void follow(TracedVersion source, List<TracedVersion> copies) {
@@ -162,7 +161,7 @@ final class RenameTrace {
   /// to another file.
   private List<VersionId> expect(Stream<Listed> history, String reason) {
     List<VersionId> ids = history.takeWhile(it -> !it.deleteMarker()).map(Listed::version).toList();
-    ids.forEach(id -> findings.expect(id, new Derivation(Closeness.POSSIBLE, reason)));
+    ids.forEach(id -> results.expect(id, new Derivation(DerivationDistance.POSSIBLE, reason)));
     return ids;
   }
 }

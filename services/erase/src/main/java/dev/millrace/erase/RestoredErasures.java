@@ -11,12 +11,12 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.Amendment;
-import dev.millrace.model.catalog.FormerName;
+import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 public final class RestoredErasures {
   /// @param chosen the part of the list to apply. Exclusions are taken from the whole list
   private record Erased(ErasedList list, ErasedList chosen, Group upTo, MasterKeys keys)
-      implements Subject {
+      implements ErasureScope {
     @Override
     public boolean names(KeyScope name, long millis) {
       return chosen.coversName(name, millis) && list.coversName(name, millis);
@@ -42,20 +42,20 @@ public final class RestoredErasures {
     }
 
     @Override
-    public Optional<Closeness> ofEarlier(VersionId id, KeyScope name, long millis) {
+    public Optional<DerivationDistance> ofEarlier(VersionId id, KeyScope name, long millis) {
       return names(name, millis) && !list.isAnotherFile(id)
-          ? Optional.of(Closeness.OWN)
+          ? Optional.of(DerivationDistance.OWN)
           : Optional.empty();
     }
 
     @Override
-    public boolean spares(StoredVersion version) {
-      return list.spares(version);
+    public boolean exempts(StoredVersion version) {
+      return list.exempts(version);
     }
 
     /// No moves are needed, because the list already contains the former names.
     @Override
-    public List<FormerName> moves() {
+    public List<MoveRecord> moves() {
       return List.of();
     }
   }
@@ -82,10 +82,10 @@ public final class RestoredErasures {
                 .min()
                 .orElse(Long.MAX_VALUE);
     ErasedList missed = list.since(known).plus(known.notBefore(begunMillis));
-    var destruction = new Destruction(restored, ids);
+    var executor = new ErasePlanExecutor(restored, ids);
     long destroyed = 0;
     for (Supplier<ErasePlan> plan : plans(restored, missed, keys, clock).toList()) {
-      destroyed += destroy(restored, plan.get(), destruction);
+      destroyed += destroy(restored, plan.get(), executor);
     }
     list.plus(known).addTo(restored);
     return destroyed;
@@ -116,19 +116,20 @@ public final class RestoredErasures {
 
   private static ErasePlan plan(Catalog catalog, Erased subject, Clock clock) {
     // There is no size limit for the combined erasures, because a restore must not be refused.
-    var trace = new Trace(catalog, subject.keys(), Optional.empty(), subject, Integer.MAX_VALUE);
+    var trace =
+        new ErasureTrace(catalog, subject.keys(), Optional.empty(), subject, Integer.MAX_VALUE);
     trace.run();
     return ErasePlan.of(
-        catalog, subject, List.of(), trace.findings(), subject.upTo(), clock.currentMillis());
+        catalog, subject, List.of(), trace.results(), subject.upTo(), clock.currentMillis());
   }
 
-  private static long destroy(Catalog restored, ErasePlan plan, Destruction destruction) {
+  private static long destroy(Catalog restored, ErasePlan plan, ErasePlanExecutor executor) {
     // The original erasure spared locked versions, so these locks must have been removed before it
     // ran.
     List<TracedVersion> unlocked =
         plan.locked().stream().filter(version -> unlock(restored, version.ref())).toList();
-    destruction.run(plan.including(unlocked));
-    destruction.forget(plan.jobs());
+    executor.run(plan.including(unlocked));
+    executor.forget(plan.jobs());
     return (long) plan.versions().size() + unlocked.size();
   }
 

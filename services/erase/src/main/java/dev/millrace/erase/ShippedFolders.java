@@ -20,7 +20,7 @@ import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.model.catalog.SourceRecords.Source;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.wire.FeatureFormat;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -41,7 +41,7 @@ public record ShippedFolders(Catalog catalog, ContentStore content) {
   /// Stores the missing records. Call it before shipped files expire.
   public void note() {
     var records = new Records(catalog);
-    unnoted(_ -> {})
+    missingSourceRecords(_ -> {})
         .filter(changes -> !changes.isEmpty())
         .takeWhile(_ -> records.inForce(FeatureFormat.RELEASE_05))
         .forEach(
@@ -49,8 +49,8 @@ public record ShippedFolders(Catalog catalog, ContentStore content) {
   }
 
   /// Reads each shipped file that has no source records yet, and returns the records that it needs.
-  Stream<List<RecordChange>> unnoted(Consumer<KeyScope> unreadable) {
-    var versions = new Versions(catalog);
+  Stream<List<RecordChange>> missingSourceRecords(Consumer<KeyScope> unreadable) {
+    var versions = new UncheckedVersionLookup(catalog);
     return versions
         .list(new KeyScope(BucketName.PROGRAMS, ""), true, Optional.empty())
         .filter(it -> !ProgramFiles.isPermanent(BucketName.PROGRAMS, it.key()))

@@ -11,9 +11,9 @@ import dev.millrace.client.operation.RecordJson;
 import dev.millrace.content.ContentStore;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.StoredVersion;
-import dev.millrace.model.catalog.FormerName;
+import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.net.Catalog;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /// Finds the summaries that `analyse` stores in the folders above its recordings' results: the
 /// totals in `report.json`, and `cohort.csv`. No job produces these files, so they are traced by
 /// the recordings that they list.
-record SummaryTrace(Versions versions, ContentStore content, Findings findings) {
+record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, TraceResults results) {
   private static final String COHORT = "cohort.csv";
   private static final int MAX_BYTES = (int) (32 * ByteUnits.MIB);
 
@@ -37,7 +37,7 @@ record SummaryTrace(Versions versions, ContentStore content, Findings findings) 
 
   void run() {
     Set<KeyScope> reports = new HashSet<>();
-    for (TracedVersion it : findings.existing()) {
+    for (TracedVersion it : results.existing()) {
       if (it.producer().isPresent() && it.key().value().endsWith("/" + Report.FILE)) {
         reports.addAll(FormerNames.upTo(versions.catalog(), it.name(), it.id()));
       }
@@ -65,7 +65,7 @@ record SummaryTrace(Versions versions, ContentStore content, Findings findings) 
         .flatMap(name ->
             Stream.concat(
                 Stream.of(name),
-                FormerName.leaving(catalog::query, name)
+                MoveRecord.movesFrom(catalog::query, name)
                     .map(it -> FormerNames.present(catalog, it))));
   }
 
@@ -86,7 +86,7 @@ record SummaryTrace(Versions versions, ContentStore content, Findings findings) 
     }
     Derivation.ofAll(derivations)
         .ifPresent(derivation ->
-            findings.expect(
+            results.expect(
                 summary.id(), derivation.because("a summary of " + derivation.reason())));
   }
 
@@ -97,7 +97,7 @@ record SummaryTrace(Versions versions, ContentStore content, Findings findings) 
         .list(report, true, Optional.empty())
         .filter(it -> !it.deleteMarker())
         .reduce((newer, older) -> newer.createdMillis() <= summary.createdMillis() ? newer : older)
-        .flatMap(it -> findings.named(it.version()));
+        .flatMap(it -> results.named(it.version()));
   }
 
   /// Returns the recordings that a summary lists, or none if the file merely has a summary's name.

@@ -33,7 +33,7 @@ record TracedJob(
 
   /// Returns whether the job committed this version itself, as opposed to the version being a copy.
   boolean wrote(VersionId version) {
-    return JobVersions.isDerived(JobVersions.answer(id), version);
+    return JobVersions.isDerived(JobVersions.resultVersionId(id), version);
   }
 
   /// Returns the derivation of one of the job's results. If the outputs have different derivations,

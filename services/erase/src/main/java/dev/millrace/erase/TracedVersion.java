@@ -38,7 +38,7 @@ record TracedVersion(
   }
 
   boolean untraced() {
-    return lead.group() == Closeness.UNTRACED;
+    return lead.group() == DerivationDistance.UNTRACED;
   }
 
   TracedVersion with(Derivation other) {

@@ -7,7 +7,7 @@ import dev.millrace.model.JobVersions;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.catalog.SourceRecords.Source;
 import dev.millrace.net.Catalog;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -25,15 +25,15 @@ final class UntracedResults {
 
   private UntracedResults() {}
 
-  static List<Remain> find(Catalog catalog, Trace trace) {
-    Findings findings = trace.findings();
+  static List<Remain> find(Catalog catalog, ErasureTrace trace) {
+    TraceResults results = trace.results();
     record Output(JobId job, ContentTag content, boolean namesJob) {}
-    var versions = new Versions(catalog);
+    var versions = new UncheckedVersionLookup(catalog);
     Map<JobId, Boolean> recorded = new HashMap<>();
     Set<Output> originals = new HashSet<>();
     Map<KeyScope, Output> copies = new LinkedHashMap<>();
     VersionScan.all(catalog)
-        .filter(it -> !findings.has(it.id()))
+        .filter(it -> !results.has(it.id()))
         .forEach(it -> {
           Optional<Source> result = trace.origins().result(Source.of(it));
           if (result.isEmpty()) {
@@ -44,7 +44,7 @@ final class UntracedResults {
           boolean needsMark =
               output.namesJob
                   && result.get().mark().isEmpty()
-                  && findings.job(job).filter(traced -> !traced.outputs().isEmpty()).isPresent();
+                  && results.job(job).filter(traced -> !traced.outputs().isEmpty()).isPresent();
           if (JobVersions.writer(it).isPresent()) {
             if (needsMark) {
               originals.add(output);
@@ -63,7 +63,7 @@ final class UntracedResults {
                 "%s, a result whose inputs are unknown; %serase it by its own name if it belongs to these files"
                     .formatted(
                         copy.getKey(),
-                        !copy.getValue().namesJob || findings.job(copy.getValue().job).isPresent()
+                        !copy.getValue().namesJob || results.job(copy.getValue().job).isPresent()
                             ? ""
                             : "repeat the 'backup get' that brought it, or "));
     return Stream.concat(

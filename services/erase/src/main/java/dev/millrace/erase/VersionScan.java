@@ -1,7 +1,7 @@
 package dev.millrace.erase;
 
 import dev.millrace.content.CopySources;
-import dev.millrace.content.erased.Marks;
+import dev.millrace.content.erased.ErasureHashes;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ContentTag;
 import dev.millrace.model.JobId;
@@ -13,7 +13,7 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.SourceRecords.Source;
 import dev.millrace.net.Catalog;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,7 +21,11 @@ import java.util.stream.Stream;
 
 /// Makes one pass over all versions, and adds those that are related to the findings so far.
 record VersionScan(
-    Catalog catalog, MasterKeys keys, Subject subject, Findings findings, Evidence evidence) {
+    Catalog catalog,
+    MasterKeys keys,
+    ErasureScope scope,
+    TraceResults results,
+    DerivationClassifier classifier) {
   private static final Pattern OF_JOB = Pattern.compile("[0-9a-f]{32}(?=/|$)");
 
   /// Streams the versions of all buckets, except for the bucket that holds the catalog's snapshots.
@@ -36,13 +40,13 @@ record VersionScan(
   }
 
   private void examine(StoredVersion version) {
-    Optional<Derivation> named = subject.derivation(version);
+    Optional<Derivation> named = scope.derivation(version);
     Optional<Derivation> derivation =
-        named.equals(Optional.of(Subject.NAMED))
+        named.equals(Optional.of(ErasureScope.NAMED))
             ? named
             : Derivation.closest(
                 named,
-                findings.derivation(version.id()),
+                results.derivation(version.id()),
                 asCopy(version),
                 asResult(version),
                 asWorkFile(version),
@@ -50,12 +54,12 @@ record VersionScan(
     if (derivation.isEmpty()) {
       return;
     }
-    if (subject.spares(version)) {
-      findings.spare(version);
+    if (scope.exempts(version)) {
+      results.spare(version);
       return;
     }
 
-    findings.add(
+    results.add(
         new TracedVersion(
             version.bucket(),
             version.key(),
@@ -69,29 +73,29 @@ record VersionScan(
   }
 
   private String storage(StoredVersion version) {
-    return Marks.storage(version, keys).toString();
+    return ErasureHashes.storage(version, keys).toString();
   }
 
   private Optional<Derivation> asCopy(StoredVersion version) {
     return Derivation.closest(
-            findings
+            results
                 .withContent(ContentTag.of(version))
-                .flatMap(_ -> findings.withStorage(storage(version)))
+                .flatMap(_ -> results.withStorage(storage(version)))
                 .map(source -> source.derivationTo("")),
-            findings.sharing(Source.of(version)))
+            results.sharing(Source.of(version)))
         .map(it -> it.because("a copy or another name of " + it.reason()));
   }
 
   private Optional<Derivation> asResult(StoredVersion version) {
     KeyScope name = KeyScope.of(version.bucket(), version.key());
-    return evidence.asResult(
+    return classifier.asResult(
         Source.of(version), () -> FormerNames.first(catalog, name, version.id()).path());
   }
 
   /// Traces logs, kept pieces and the parts of uploads.
   private Optional<Derivation> asWorkFile(StoredVersion version) {
     if (version.bucket().equals(BucketName.UPLOADS)) {
-      return new CopyTrace(findings, evidence)
+      return new CopyTrace(results, classifier)
           .ofCopy(version.sizeBytes(), CopySources.ofPart(version));
     }
     boolean log = version.bucket().equals(BucketName.LOGS);
@@ -100,7 +104,7 @@ record VersionScan(
     }
     Matcher id = OF_JOB.matcher(version.key().value());
     return id.lookingAt()
-        ? findings
+        ? results
             .job(JobId.parse(id.group()))
             .map(TracedJob::closest)
             .map(derivation ->
@@ -116,10 +120,10 @@ record VersionScan(
         || ProgramFiles.isRow(version.bucket(), version.key())) {
       return Optional.empty();
     }
-    boolean local = Evidence.isLocalCopy(version.bucket(), Source.of(version));
-    return evidence
-        .asLocal(local ? evidence.sameBytes().as(version) : Optional.empty())
+    boolean local = DerivationClassifier.isLocalCopy(version.bucket(), Source.of(version));
+    return classifier
+        .asLocal(local ? classifier.identicalContent().as(version) : Optional.empty())
         .map(it -> it.because("the copy of a local input with the bytes of " + it.reason()))
-        .or(() -> evidence.suspected(version));
+        .or(() -> classifier.suspected(version));
   }
 }

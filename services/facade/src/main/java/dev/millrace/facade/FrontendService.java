@@ -4,10 +4,10 @@ import dev.millrace.analyses.AnalysisMoves;
 import dev.millrace.analyses.AnalysisRecords;
 import dev.millrace.analyses.CohortReader;
 import dev.millrace.analyses.FileAnalyses;
-import dev.millrace.analyses.OpenFindings;
 import dev.millrace.analyses.RecordingResults;
 import dev.millrace.analyses.Reviewer;
 import dev.millrace.analyses.TemplateRecords;
+import dev.millrace.analyses.UnreviewedAnalyses;
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.client.Access;
@@ -38,22 +38,22 @@ import dev.millrace.files.FolderDeletions;
 import dev.millrace.files.NameHistories;
 import dev.millrace.files.Trash;
 import dev.millrace.files.VersionAuthors;
+import dev.millrace.files.copies.CopyOriginRecorder;
 import dev.millrace.files.copies.FileCopies;
-import dev.millrace.files.copies.NotedCopies;
 import dev.millrace.files.move.MoveParts;
 import dev.millrace.files.move.Moves;
+import dev.millrace.files.retention.DownloadCounter;
 import dev.millrace.files.retention.KeepRules;
-import dev.millrace.files.retention.Requests;
 import dev.millrace.files.retention.RetentionMoves;
 import dev.millrace.files.retention.StoredBucketRules;
 import dev.millrace.files.uploads.ResumableUploads;
 import dev.millrace.model.KeyScope;
+import dev.millrace.monitoring.attention.AccountAttentionItems;
 import dev.millrace.monitoring.attention.AttentionList;
-import dev.millrace.monitoring.attention.OwnItems;
 import dev.millrace.monitoring.backup.BackupHealth;
 import dev.millrace.monitoring.events.StoredBucketEvents;
 import dev.millrace.monitoring.events.TargetAdmin;
-import dev.millrace.monitoring.firstday.FirstDayRecords;
+import dev.millrace.monitoring.firstday.KeyBackupConfirmations;
 import dev.millrace.monitoring.watchers.WatcherRegistry;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Registration;
@@ -68,8 +68,8 @@ import dev.millrace.records.audit.AuditReader;
 import dev.millrace.records.move.MoveParticipant;
 import dev.millrace.rights.accounts.Accounts;
 import dev.millrace.rights.accounts.GrantMoves;
+import dev.millrace.rights.accounts.PasswordThrottle;
 import dev.millrace.rights.accounts.Passwords;
-import dev.millrace.rights.accounts.Throttle;
 import dev.millrace.rights.guard.Guard;
 import dev.millrace.rights.quotas.Quotas;
 import dev.millrace.rights.review.AccessReviews;
@@ -91,7 +91,7 @@ import dev.millrace.sharing.AccountShares;
 import dev.millrace.sharing.LinkGuard;
 import dev.millrace.sharing.LinkMoves;
 import dev.millrace.sharing.Links;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.util.List;
@@ -109,7 +109,7 @@ public final class FrontendService implements Access, AutoCloseable {
   /// @param engine the engine, without permission checks
   /// @param publicUrl the address at which users reach this gateway, without a trailing `/`; empty
   ///   while the gateway isn't listening
-  /// @param requests the request tracker to which the engine reports its downloads
+  /// @param downloads the counter to which the engine reports its downloads
   public record Parts(
       Millrace engine,
       Catalog catalog,
@@ -118,7 +118,7 @@ public final class FrontendService implements Access, AutoCloseable {
       IdSource ids,
       Clock clock,
       Supplier<Optional<String>> publicUrl,
-      Requests requests) {}
+      DownloadCounter downloads) {}
 
   private final Handlers handlers = new Handlers();
   private final Duties duties;
@@ -145,7 +145,7 @@ public final class FrontendService implements Access, AutoCloseable {
     var records = new Records(parts.catalog());
     var exports = new Exports(records, handlers);
     var passwords = new Passwords(random);
-    var throttle = new Throttle(parts.clock());
+    var throttle = new PasswordThrottle(parts.clock());
     Supplier<String> publicUrl = () -> parts.publicUrl().get().orElse("");
     this.audit = new Audit(records, duties, parts.ids());
     new AuditReader(records, audit).addTo(handlers, exports);
@@ -198,9 +198,9 @@ public final class FrontendService implements Access, AutoCloseable {
             random);
     links.addTo(handlers, exports);
     addShares(links, parts.clock());
-    new FirstDayRecords(records, parts.keys(), audit, parts.publicUrl()).addTo(handlers);
+    new KeyBackupConfirmations(records, parts.keys(), audit, parts.publicUrl()).addTo(handlers);
     this.publicLinks =
-        new LinkGuard(links, throttle, parts.requests()::count, shared, this::mayDeny, handlers);
+        new LinkGuard(links, throttle, parts.downloads()::count, shared, this::mayDeny, handlers);
     this.reviewer = new Reviewer(parts.catalog(), engine, parts.publicUrl(), parts.clock());
     AnalysisRecords analyses = addAnalyses(parts, records, links);
     addFileOperations(parts, analyses, links);
@@ -220,7 +220,7 @@ public final class FrontendService implements Access, AutoCloseable {
   }
 
   private boolean mayDestroy(Caller caller) {
-    return !accounts.withheld().from(caller, Capability.DESTROY);
+    return !accounts.disabledCapabilities().from(caller, Capability.DESTROY);
   }
 
   private boolean mayDeny(Caller caller, S3Action action, KeyScope scope) {
@@ -237,8 +237,8 @@ public final class FrontendService implements Access, AutoCloseable {
     new CohortReader(guard, audit, engine, byRecording).addTo(handlers);
     new AttentionList(
             records,
-            new OpenFindings(byFile, reviewer, byRecording, guard, audit),
-            new OwnItems(
+            new UnreviewedAnalyses(byFile, reviewer, byRecording, guard, audit),
+            new AccountAttentionItems(
                 handlers,
                 new RuleRecords(new Records(parts.catalog())),
                 guard,
@@ -334,7 +334,7 @@ public final class FrontendService implements Access, AutoCloseable {
                 this,
                 parts.catalog(),
                 accessRules,
-                accounts.withheld(),
+                accounts.disabledCapabilities(),
                 accounts.attached(),
                 audit),
             parts.clock())
@@ -346,7 +346,7 @@ public final class FrontendService implements Access, AutoCloseable {
 
   private void addFileOperations(Parts parts, AnalysisRecords analyses, Links links) {
 
-    new KeepRules(parts.catalog(), guard, guard.denials(), audit, parts.requests(), parts.clock())
+    new KeepRules(parts.catalog(), guard, guard.denials(), audit, parts.downloads(), parts.clock())
         .addTo(handlers);
     new FileUses(parts.catalog(), guard, links, analyses).addTo(handlers);
 
@@ -355,7 +355,7 @@ public final class FrontendService implements Access, AutoCloseable {
     new NameHistories(parts.catalog(), guard, parts.clock()).addTo(handlers);
     new VersionAuthors(parts.catalog(), guard, audit).addTo(handlers);
     new BackupHealth(parts.catalog(), parts.clock()).addTo(handlers);
-    new NotedCopies(parts.catalog(), parts.content(), guard).addTo(handlers);
+    new CopyOriginRecorder(parts.catalog(), parts.content(), guard).addTo(handlers);
     new WatcherRegistry(new Records(parts.catalog()), guard, accounts, audit, parts.clock())
         .addTo(handlers);
   }
@@ -450,7 +450,7 @@ public final class FrontendService implements Access, AutoCloseable {
   }
 
   public void s3Speaks(Dialect dialect) {
-    s3.speak(dialect);
+    s3.setPolicyDialect(dialect);
   }
 
   /// Sets the URL that is shown with access keys.
@@ -479,7 +479,7 @@ public final class FrontendService implements Access, AutoCloseable {
 
     @Override
     public <Q extends Record, A extends Record> A call(Operation<Q, A> operation, Q request) {
-      A answer = guard.censored(caller, () -> handlers.call(caller, operation, request));
+      A answer = guard.withRedactedErrors(caller, () -> handlers.call(caller, operation, request));
       if (!operation.method().equals("GET")) {
         accounts.changed();
       }

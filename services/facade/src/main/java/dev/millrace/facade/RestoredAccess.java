@@ -10,8 +10,8 @@ import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.records.audit.AuditChain;
-import dev.millrace.rights.accounts.EndedKeys;
 import dev.millrace.rights.accounts.RestoredAccounts;
+import dev.millrace.rights.accounts.RevokedKeys;
 import dev.millrace.rights.s3.RestoredBuckets;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +63,7 @@ public final class RestoredAccess {
   /// @return a notice for the operator
   public Optional<String> suspend() {
     boolean any = has(restored, RestoredAccounts.KIND) || has(restored, "link");
-    EndedKeys.note(restored);
+    RevokedKeys.note(restored);
     kinds.stream()
         .filter(kind ->
             kind.access() == Kind.Access.GRANTS && !kind.name().equals(RestoredBuckets.KIND))

@@ -12,7 +12,7 @@ import dev.millrace.monitoring.alerts.StoredAlertSettings;
 import dev.millrace.monitoring.attention.AttentionList;
 import dev.millrace.monitoring.backup.BackupRecords;
 import dev.millrace.monitoring.events.TargetAdmin;
-import dev.millrace.monitoring.firstday.FirstDayRecords;
+import dev.millrace.monitoring.firstday.KeyBackupConfirmations;
 import dev.millrace.monitoring.watchers.WatcherRegistry;
 import dev.millrace.records.Kind;
 import dev.millrace.records.audit.Audit;
@@ -44,7 +44,7 @@ public final class StoredKinds {
             TargetAdmin.kinds(),
             BackupRecords.kinds(),
             Links.kinds(),
-            FirstDayRecords.kinds(),
+            KeyBackupConfirmations.kinds(),
             FolderDeletions.kinds(),
             KeepRules.kinds(),
             Moves.kinds(),

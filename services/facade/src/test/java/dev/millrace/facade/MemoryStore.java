@@ -11,10 +11,10 @@ import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.cluster.OpenVolumes;
+import dev.millrace.content.EncryptedContentStore;
 import dev.millrace.content.LocalFiles;
-import dev.millrace.content.SealedContentStore;
 import dev.millrace.erase.EraseParts;
-import dev.millrace.files.retention.Requests;
+import dev.millrace.files.retention.DownloadCounter;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
@@ -26,7 +26,7 @@ import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.MemoryNodes;
 import dev.millrace.testkit.SettableClock;
 import dev.millrace.testkit.TestKeys;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.io.ByteArrayInputStream;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -46,11 +46,12 @@ public final class MemoryStore implements Millrace {
   private final MemoryNodes nodes = new MemoryNodes(1);
   private final OpenVolumes leases =
       new OpenVolumes(catalog, nodes.volumes(), LostChunks.NONE, new SecureRandom());
-  private final SealedContentStore content =
-      new SealedContentStore(
+  private final EncryptedContentStore content =
+      new EncryptedContentStore(
           catalog, nodes, leases, keys, ids, Clock.system(), new BufferPool(32 << 20));
-  private final Requests requests = new Requests(catalog, clock, Duration.ofDays(7));
-  private final Files files = new LocalFiles(catalog, content, leases, ids, requests::count);
+  private final DownloadCounter downloadCounter =
+      new DownloadCounter(catalog, clock, Duration.ofDays(7));
+  private final Files files = new LocalFiles(catalog, content, leases, ids, downloadCounter::count);
   private final List<FrontendService> gateways = new ArrayList<>();
   public final FrontendService service;
 
@@ -75,7 +76,7 @@ public final class MemoryStore implements Millrace {
                 ids,
                 clock,
                 () -> Optional.of("https://example.org"),
-                requests),
+                downloadCounter),
             (ref, choice) -> files().openChosen(ref, choice),
             new Duties(clock)));
     return gateways.getLast();

@@ -23,7 +23,7 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Records;
-import dev.millrace.rights.accounts.RightCheck;
+import dev.millrace.rights.accounts.PermissionCheck;
 import dev.millrace.wire.FeatureFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,10 +41,10 @@ public final class ChangePreviews {
 
   private final Catalog catalog;
   private final Records records;
-  private final RightCheck rights;
+  private final PermissionCheck rights;
   private final Clock clock;
 
-  public ChangePreviews(Catalog catalog, RightCheck rights, Clock clock) {
+  public ChangePreviews(Catalog catalog, PermissionCheck rights, Clock clock) {
     this.catalog = catalog;
     this.records = new Records(catalog);
     this.rights = rights;

@@ -15,8 +15,8 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Records;
-import dev.millrace.records.Versions;
-import dev.millrace.rights.accounts.RightCheck;
+import dev.millrace.records.UncheckedVersionLookup;
+import dev.millrace.rights.accounts.PermissionCheck;
 import dev.millrace.sharing.FileLinks;
 import dev.millrace.sharing.FileLinks.FileLink;
 import dev.millrace.sharing.Links;
@@ -30,15 +30,15 @@ import java.util.Optional;
 public final class FileUses {
   private static final int MAX_PATHS = 10_000;
 
-  private final Versions versions;
+  private final UncheckedVersionLookup versions;
   private final FileLinks fileLinks;
   private final FileAnalyses fileAnalyses;
-  private final RightCheck rights;
+  private final PermissionCheck rights;
   private final Links links;
   private final AnalysisRecords analyses;
 
-  public FileUses(Catalog catalog, RightCheck rights, Links links, AnalysisRecords analyses) {
-    this.versions = new Versions(catalog);
+  public FileUses(Catalog catalog, PermissionCheck rights, Links links, AnalysisRecords analyses) {
+    this.versions = new UncheckedVersionLookup(catalog);
     this.fileLinks = new FileLinks(catalog);
     this.fileAnalyses = new FileAnalyses(catalog);
     this.rights = rights;

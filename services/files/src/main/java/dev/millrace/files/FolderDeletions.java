@@ -8,7 +8,7 @@ import dev.millrace.net.Catalog;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.move.Move;
 import dev.millrace.records.move.MoveParticipant;
 import java.util.Comparator;
@@ -31,11 +31,11 @@ public final class FolderDeletions implements MoveParticipant {
   private static final long PAUSE_MILLIS = 2000;
 
   private final Records records;
-  private final Versions versions;
+  private final UncheckedVersionLookup versions;
 
   public FolderDeletions(Catalog catalog) {
     this.records = new Records(catalog);
-    this.versions = new Versions(catalog);
+    this.versions = new UncheckedVersionLookup(catalog);
   }
 
   public static List<Kind<?>> kinds() {

@@ -7,9 +7,9 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.model.catalog.FormerName;
+import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.net.Catalog;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 public record MoveTrail(Catalog catalog) {
   /// Returns whether a file has ever been moved away from a name or out of a folder.
   public boolean anyLeft(KeyScope scope) {
-    return FormerName.leaving(catalog::query, scope).findAny().isPresent();
+    return MoveRecord.movesFrom(catalog::query, scope).findAny().isPresent();
   }
 
   /// Returns the current name of a version's file, following both whole-history moves and renames
@@ -43,7 +43,8 @@ public record MoveTrail(Catalog catalog) {
     if (name.equals(first)) {
       return Optional.empty();
     }
-    List<Listed> history = new Versions(catalog).history(name.bucket(), new ObjectKey(name.path()));
+    List<Listed> history =
+        new UncheckedVersionLookup(catalog).history(name.bucket(), new ObjectKey(name.path()));
     boolean lives =
         !history.isEmpty()
             && !history.getFirst().deleteMarker()
@@ -51,19 +52,19 @@ public record MoveTrail(Catalog catalog) {
     return lives ? Optional.of(name) : Optional.empty();
   }
 
-  private Optional<FormerName> next(KeyScope name, VersionId id, long afterSequence) {
-    return leaving(name)
+  private Optional<MoveRecord> next(KeyScope name, VersionId id, long afterSequence) {
+    return movesFrom(name)
         .filter(it -> it.sequence() > afterSequence && it.versions().contains(id))
         .findFirst();
   }
 
   /// Returns the current name of the history that a move transferred.
-  KeyScope destination(FormerName first) {
-    FormerName last = first;
+  KeyScope destination(MoveRecord first) {
+    MoveRecord last = first;
     for (var move = Optional.of(first); move.isPresent(); ) {
       last = move.get();
       long after = last.sequence();
-      move = leaving(last.to()).filter(it -> it.whole() && it.sequence() > after).findFirst();
+      move = movesFrom(last.to()).filter(it -> it.whole() && it.sequence() > after).findFirst();
     }
     return last.to();
   }
@@ -73,7 +74,7 @@ public record MoveTrail(Catalog catalog) {
   Map<VersionId, KeyScope> formerNames(KeyScope name, long millis) {
     Map<VersionId, KeyScope> names = new HashMap<>();
     Set<KeyScope> asked = new HashSet<>();
-    var moves = new PriorityQueue<>(Comparator.comparingLong(FormerName::sequence).reversed());
+    var moves = new PriorityQueue<>(Comparator.comparingLong(MoveRecord::sequence).reversed());
     Consumer<KeyScope> ask =
         it -> {
           if (asked.add(it)) {
@@ -86,7 +87,7 @@ public record MoveTrail(Catalog catalog) {
     // Moves are undone newest first, so an entry's earliest move determines its name.
     Map<VersionId, Long> earliest = new HashMap<>();
     while (!moves.isEmpty()) {
-      FormerName move = moves.remove();
+      MoveRecord move = moves.remove();
       for (VersionId id : move.versions()) {
         if (names.getOrDefault(id, name).equals(move.to())
             && earliest.merge(id, move.sequence(), Math::min) == move.sequence()) {
@@ -100,17 +101,17 @@ public record MoveTrail(Catalog catalog) {
   }
 
   /// The moves away from exactly this key, oldest first.
-  Stream<FormerName> leaving(KeyScope name) {
-    return ofKey(FormerName.BY_OLD, name);
+  Stream<MoveRecord> movesFrom(KeyScope name) {
+    return ofKey(MoveRecord.BY_OLD, name);
   }
 
   /// The moves to exactly this key, oldest first.
-  Stream<FormerName> arriving(KeyScope name) {
-    return ofKey(FormerName.BY_NEW, name);
+  Stream<MoveRecord> arriving(KeyScope name) {
+    return ofKey(MoveRecord.BY_NEW, name);
   }
 
-  private Stream<FormerName> ofKey(String kind, KeyScope name) {
+  private Stream<MoveRecord> ofKey(String kind, KeyScope name) {
     return CatalogQuery.ListRecords.all(catalog::query, kind, name + "\0")
-        .map(it -> FormerName.decode(it.value()));
+        .map(it -> MoveRecord.decode(it.value()));
   }
 }

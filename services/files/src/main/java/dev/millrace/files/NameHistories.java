@@ -26,15 +26,15 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.model.catalog.FormerName;
 import dev.millrace.model.catalog.HistoryGap;
+import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Records;
-import dev.millrace.records.Versions;
-import dev.millrace.rights.accounts.RightCheck;
+import dev.millrace.records.UncheckedVersionLookup;
+import dev.millrace.rights.accounts.PermissionCheck;
 import dev.millrace.wire.FeatureFormat;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -54,15 +54,15 @@ public final class NameHistories {
 
   private final Catalog catalog;
   private final Records records;
-  private final Versions versions;
+  private final UncheckedVersionLookup versions;
   private final MoveTrail trail;
-  private final RightCheck rights;
+  private final PermissionCheck rights;
   private final Clock clock;
 
-  public NameHistories(Catalog catalog, RightCheck rights, Clock clock) {
+  public NameHistories(Catalog catalog, PermissionCheck rights, Clock clock) {
     this.catalog = catalog;
     this.records = new Records(catalog);
-    this.versions = new Versions(catalog);
+    this.versions = new UncheckedVersionLookup(catalog);
     this.trail = new MoveTrail(catalog);
     this.rights = rights;
     this.clock = clock;
@@ -83,7 +83,7 @@ public final class NameHistories {
   }
 
   private MovedKeys movedKeys(Caller caller, OfMoves request) {
-    String kind = request.arrivals() ? FormerName.BY_NEW : FormerName.BY_OLD;
+    String kind = request.arrivals() ? MoveRecord.BY_NEW : MoveRecord.BY_OLD;
     String prefix = new KeyScope(request.bucket(), request.prefix()).toString();
     // In a record key, the name is followed by a NUL character.
     Optional<String> start = request.after().map(key -> request.bucket() + "/" + key + "\1");
@@ -95,7 +95,7 @@ public final class NameHistories {
                         prefix,
                         last.map(StoredRecord::key).or(() -> start),
                         Limits.PAGE_ENTRIES)))
-            .map(it -> FormerName.decode(it.value()))
+            .map(it -> MoveRecord.decode(it.value()))
             .filter(it -> it.whole() && it.timeMillis() > request.sinceMillis())
             .map(it -> request.arrivals() ? it.to() : it.from())
             .filter(it -> reads(caller, it))
@@ -164,7 +164,7 @@ public final class NameHistories {
             .filter(it ->
                 versions
                     .find(
-                        FormerName.present(
+                        MoveRecord.present(
                             catalog::query, ref(it.from(), it.versions().getFirst())))
                     .isEmpty())
             .map(it -> shown(caller, it.from()))
@@ -180,8 +180,8 @@ public final class NameHistories {
   /// entries of a key, so the first such move after that time took everything that existed then.
   private Optional<Departure> departure(
       Caller caller, KeyScope name, List<Listed> present, long millis) {
-    Optional<FormerName> move =
-        trail.leaving(name).filter(it -> it.whole() && it.timeMillis() > millis).findFirst();
+    Optional<MoveRecord> move =
+        trail.movesFrom(name).filter(it -> it.whole() && it.timeMillis() > millis).findFirst();
     return move.map(trail::destination)
         .filter(to -> !to.equals(name))
         .map(to -> {

@@ -1,6 +1,6 @@
 package dev.millrace.files;
 
-import static dev.millrace.records.Versions.unlessMissing;
+import static dev.millrace.records.UncheckedVersionLookup.unlessMissing;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
@@ -27,9 +27,9 @@ import dev.millrace.model.catalog.FeedOrigin;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Handlers;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.audit.Audit;
-import dev.millrace.rights.accounts.RightCheck;
+import dev.millrace.rights.accounts.PermissionCheck;
 import dev.millrace.sharing.FileLinks;
 import dev.millrace.sharing.FileLinks.FileLink;
 import dev.millrace.sharing.Links;
@@ -52,18 +52,18 @@ public final class Trash {
   }
 
   private final Catalog catalog;
-  private final Versions versions;
+  private final UncheckedVersionLookup versions;
   private final FileLinks fileLinks;
   private final FolderDeletions deletions;
-  private final RightCheck rights;
+  private final PermissionCheck rights;
   private final Links links;
   private final Audit audit;
   private final Clock clock;
 
-  public Trash(Catalog catalog, RightCheck rights, Links links, Audit audit, Clock clock) {
+  public Trash(Catalog catalog, PermissionCheck rights, Links links, Audit audit, Clock clock) {
     this.clock = clock;
     this.catalog = catalog;
-    this.versions = new Versions(catalog);
+    this.versions = new UncheckedVersionLookup(catalog);
     this.fileLinks = new FileLinks(catalog);
     this.deletions = new FolderDeletions(catalog);
     this.rights = rights;

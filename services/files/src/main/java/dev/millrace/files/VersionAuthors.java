@@ -16,10 +16,10 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Records;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.records.audit.AuditSearch;
-import dev.millrace.rights.accounts.RightCheck;
+import dev.millrace.rights.accounts.PermissionCheck;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 
 /// Implements [HistoryOperations#AUTHORS] by searching the audit log. Entries are matched by
 /// version id, which doesn't change when a file is moved. Thread-safe. See decision 187.
-public record VersionAuthors(Catalog catalog, RightCheck rights, Audit audit) {
+public record VersionAuthors(Catalog catalog, PermissionCheck rights, Audit audit) {
   private static final String BY_LINK = "link-upload";
 
   public void addTo(Handlers handlers) {
@@ -41,7 +41,8 @@ public record VersionAuthors(Catalog catalog, RightCheck rights, Audit audit) {
         HistoryOperations.requireBatch(request.versions()).stream()
             .filter(it -> rights.may(caller, Right.READ, it.bucket(), it.key().value()))
             .flatMap(it ->
-                Versions.unlessMissing(() -> catalog.query(new CatalogQuery.GetVersion(it)))
+                UncheckedVersionLookup.unlessMissing(
+                    () -> catalog.query(new CatalogQuery.GetVersion(it)))
                     .stream())
             .sorted(Comparator.comparingLong(ObjectVersion::storedMillis))
             .toList();

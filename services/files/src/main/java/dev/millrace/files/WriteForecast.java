@@ -15,8 +15,8 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Stored;
 import dev.millrace.net.Catalog;
-import dev.millrace.records.Versions;
-import dev.millrace.rights.accounts.Readers;
+import dev.millrace.records.UncheckedVersionLookup;
+import dev.millrace.rights.accounts.FileReaderLookup;
 import dev.millrace.rights.s3.AccessRules;
 import dev.millrace.sharing.FileLinks;
 import java.util.List;
@@ -38,7 +38,7 @@ public final class WriteForecast {
   private final boolean hasPolicy;
   private final boolean replaces;
   private final BiConsumer<Consequence, String> plan;
-  private @Nullable Readers readers;
+  private @Nullable FileReaderLookup readerLookup;
 
   public WriteForecast(
       Catalog catalog, Bucket bucket, Clock clock, BiConsumer<Consequence, String> plan) {
@@ -57,7 +57,9 @@ public final class WriteForecast {
     this.bucket = bucket.name();
     this.nowMillis = clock.currentMillis();
     this.retention = new RetentionForecast(catalog, bucket, nowMillis);
-    this.links = new FileLinks(catalog).giving(bucket.name(), nowMillis, undoneMillis.orElse(0L));
+    this.links =
+        new FileLinks(catalog)
+            .describeActiveLinks(bucket.name(), nowMillis, undoneMillis.orElse(0L));
     this.hasPolicy =
         undoneMillis.isEmpty() && new AccessRules(catalog, clock).mayAdmitOthers(bucket.name());
     this.plan = plan;
@@ -85,7 +87,7 @@ public final class WriteForecast {
   void copy(ObjectRef source, ObjectKey key) {
     KeyScope name = KeyScope.of(bucket, key);
     KeyScope origin = KeyScope.of(source.bucket(), source.key());
-    var versions = new Versions(catalog);
+    var versions = new UncheckedVersionLookup(catalog);
     if (retention.hasRules()) {
       // A copy outlives an original that is subject to the same rules, so its expiry is no loss.
       boolean beside = KeyPaths.parent(name.toString()).equals(KeyPaths.parent(origin.toString()));
@@ -131,7 +133,7 @@ public final class WriteForecast {
         .flatMap(it -> it.getValue().stream())
         .sorted()
         .forEach(it -> plan.accept(Consequence.GAINS, it));
-    for (Caller person : readers().people()) {
+    for (Caller person : readerLookup().people()) {
       boolean reads =
           person.may(Right.READ, bucket, target.path())
               || person.grants().stream()
@@ -156,8 +158,8 @@ public final class WriteForecast {
   }
 
   private void addReaders(KeyScope name, Optional<KeyScope> origin) {
-    List<String> before = origin.map(readers()::at).orElse(List.of());
-    readers().at(name).stream()
+    List<String> before = origin.map(readerLookup()::at).orElse(List.of());
+    readerLookup().at(name).stream()
         .filter(it -> !before.contains(it))
         .forEach(it -> plan.accept(Consequence.GAINS, it));
   }
@@ -180,10 +182,10 @@ public final class WriteForecast {
     return file.withAncestors().stream().flatMap(it -> links.getOrDefault(it, List.of()).stream());
   }
 
-  private Readers readers() {
-    if (readers == null) {
-      readers = Readers.of(catalog);
+  private FileReaderLookup readerLookup() {
+    if (readerLookup == null) {
+      readerLookup = FileReaderLookup.of(catalog);
     }
-    return readers;
+    return readerLookup;
   }
 }

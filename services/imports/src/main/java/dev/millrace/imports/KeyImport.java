@@ -13,7 +13,7 @@ import dev.millrace.imports.ImportListener.Count;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ImportOrder;
 import dev.millrace.model.ImportOrigin;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectLock;
@@ -31,7 +31,7 @@ final class KeyImport implements AutoCloseable {
   private final SourceBucket source;
   private final BucketName bucket;
   private final ObjectKey key;
-  private final History history;
+  private final VersionHistoryDiff diff;
   private Optional<VersionId> current;
 
   /// Reads the history of the key in Millrace.
@@ -40,8 +40,9 @@ final class KeyImport implements AutoCloseable {
     this.source = source;
     this.bucket = bucket;
     this.key = new ObjectKey(listed.key());
-    this.history = new History(listed.oldestFirst(), Page.stream(this::page), this::isImported);
-    this.current = history.current().map(HistoryEntry::id);
+    this.diff =
+        new VersionHistoryDiff(listed.oldestFirst(), Page.stream(this::page), this::isImported);
+    this.current = diff.current().map(HistoryEntry::id);
   }
 
   private Page<HistoryEntry> page(Optional<HistoryEntry> after) {
@@ -52,7 +53,7 @@ final class KeyImport implements AutoCloseable {
                 new HistoryRequest(bucket, key, after.map(HistoryEntry::id)));
     if (after.isPresent()
         && page.entries().stream().anyMatch(it -> it.sequence() >= after.get().sequence())) {
-      throw Missing.changed(bucket, key);
+      throw NotFoundErrors.changed(bucket, key);
     }
     return new Page<>(page.entries(), page.last());
   }
@@ -69,12 +70,11 @@ final class KeyImport implements AutoCloseable {
   /// Applies the steps in order, and stops at the first failure. Nothing is removed until the key
   /// has all the source's versions.
   void repair() {
-    if (history.blocked()) {
+    if (diff.blocked()) {
       throw new MillraceException(ErrorCode.PRECONDITION_FAILED, blockage());
     }
-    history.steps().forEachOrdered(step -> naming(step.version(), () -> take(step)));
-    history
-        .steps()
+    diff.steps().forEachOrdered(step -> naming(step.version(), () -> take(step)));
+    diff.steps()
         .forEachOrdered(step ->
             naming(
                 step.version(),
@@ -88,7 +88,7 @@ final class KeyImport implements AutoCloseable {
   }
 
   private String blockage() {
-    HistoryEntry own = history.current().orElseThrow();
+    HistoryEntry own = diff.current().orElseThrow();
     return "%s was not imported from this bucket, so it was kept: remove it with 'millrace rm --version %s', or choose another bucket with --to"
         .formatted(
             own.deleteMarker()
@@ -109,7 +109,7 @@ final class KeyImport implements AutoCloseable {
     }
   }
 
-  private void take(History.Step step) {
+  private void take(VersionHistoryDiff.Step step) {
     if (!step.inPlace() && step.copy().isEmpty()) {
       add(step.version());
       return;
@@ -129,7 +129,7 @@ final class KeyImport implements AutoCloseable {
   }
 
   private void add(ListedVersion version) {
-    if (!version.isNull() && ImportOrigin.alias(version.id()).isEmpty()) {
+    if (!version.isNullVersion() && ImportOrigin.alias(version.id()).isEmpty()) {
       source.omit("version ids (they have an unknown form)");
     }
     VersionId id = CopyIds.idOfCopy(version, run.ids().timeOrdered());
@@ -153,7 +153,7 @@ final class KeyImport implements AutoCloseable {
 
   /// Returns the source's tags and lock if they differ from the copy's. Listings don't include
   /// them, so they are requested separately.
-  private Optional<ImportedDetails> newDetails(History.Step step) {
+  private Optional<ImportedDetails> newDetails(VersionHistoryDiff.Step step) {
     return step.copy()
         .filter(copy -> !copy.deleteMarker())
         .flatMap(copy -> {
@@ -169,11 +169,10 @@ final class KeyImport implements AutoCloseable {
   /// version.
   private void removeSurplus() {
     boolean nullReplaced =
-        history
-            .steps()
-            .anyMatch(it -> it.version().isNull() && it.copy().isEmpty() && !it.inPlace());
-    for (Iterator<History.Surplus> all = history.surplus().iterator(); all.hasNext(); ) {
-      History.Surplus surplus = all.next();
+        diff.steps()
+            .anyMatch(it -> it.version().isNullVersion() && it.copy().isEmpty() && !it.inPlace());
+    for (Iterator<VersionHistoryDiff.Surplus> all = diff.surplus().iterator(); all.hasNext(); ) {
+      VersionHistoryDiff.Surplus surplus = all.next();
       HistoryEntry copy = surplus.copy();
       run.listener().received(0);
       if (!(nullReplaced && copy.nullVersion()) && mayRemove(surplus)) {
@@ -181,13 +180,13 @@ final class KeyImport implements AutoCloseable {
           run.target().files().destroy(new ObjectRef(bucket, key, Optional.of(copy.id())));
         }
         run.listener().count(Count.REMOVED);
-      } else if (!history.atSource()) {
+      } else if (!diff.atSource()) {
         return;
       }
     }
   }
 
-  private boolean mayRemove(History.Surplus surplus) {
+  private boolean mayRemove(VersionHistoryDiff.Surplus surplus) {
     HistoryEntry copy = surplus.copy();
     if (protection(copy).isPresent()) {
       return false;
@@ -196,18 +195,17 @@ final class KeyImport implements AutoCloseable {
       return copy.lock().equals(ObjectLock.NONE);
     }
     if (copy.deleteMarker()) {
-      return run.mirror() || history.atSource();
+      return run.mirror() || diff.atSource();
     }
     String id = copy.origin().orElseThrow().versionId();
-    return run.mirror() && (source.lacks(key.value(), id) || isReplaced(id));
+    return run.mirror() && (source.isConfirmedMissing(key.value(), id) || isReplaced(id));
   }
 
   /// Returns whether the source now has a different version under this id.
   private boolean isReplaced(String id) {
-    return history
-        .steps()
-        .map(History.Step::version)
-        .anyMatch(it -> id.isEmpty() ? it.isNull() : it.id().equals(id));
+    return diff.steps()
+        .map(VersionHistoryDiff.Step::version)
+        .anyMatch(it -> id.isEmpty() ? it.isNullVersion() : it.id().equals(id));
   }
 
   /// Returns the reason, with a remedy, if this run must not remove a copy.
@@ -233,32 +231,29 @@ final class KeyImport implements AutoCloseable {
   /// Returns the first difference, with its remedy. Tags and locks are compared only in check mode,
   /// because an import has just compared them.
   Optional<String> difference() {
-    if (history.blocked()) {
+    if (diff.blocked()) {
       return Optional.of(blockage());
     }
     if (run.mode() == ImportRun.Mode.CHECK) {
-      history
-          .steps()
+      diff.steps()
           .filter(it -> it.inPlace() || it.copy().isPresent())
           .forEach(_ -> run.listener().count(Count.PRESENT));
     }
-    return history
-        .steps()
+    return diff.steps()
         .map(this::difference)
         .flatMap(Optional::stream)
         .findFirst()
         .map(how -> how + ": stop any programs that are writing to the source, then import again")
         .or(() ->
-            history
-                .surplus()
+            diff.surplus()
                 .filter(it -> !it.superseded())
-                .map(History.Surplus::copy)
+                .map(VersionHistoryDiff.Surplus::copy)
                 .filter(it -> !isOwnHistory(it))
                 .findFirst()
                 .map(this::extra));
   }
 
-  private Optional<String> difference(History.Step step) {
+  private Optional<String> difference(VersionHistoryDiff.Step step) {
     run.listener().received(0);
     ListedVersion version = step.version();
     String name =
@@ -302,6 +297,6 @@ final class KeyImport implements AutoCloseable {
 
   @Override
   public void close() {
-    history.close();
+    diff.close();
   }
 }

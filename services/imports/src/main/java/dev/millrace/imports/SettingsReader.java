@@ -16,8 +16,8 @@ import dev.millrace.client.operation.RecordJson;
 import dev.millrace.client.s3.BucketAccess;
 import dev.millrace.client.s3.SourceSettings;
 import dev.millrace.model.BucketName;
-import dev.millrace.s3client.Document;
-import dev.millrace.s3client.Refusal;
+import dev.millrace.s3client.BufferedResponse;
+import dev.millrace.s3client.ErrorResponse;
 import dev.millrace.s3client.protocol.S3Exception;
 import dev.millrace.s3client.protocol.XmlElement;
 import dev.millrace.s3client.settings.CorsXml;
@@ -154,16 +154,16 @@ final class SettingsReader {
   }
 
   private Optional<String> policy(BucketName target) {
-    Document answer = source.server().document(source.request("policy"));
-    ofMinio = answer.ofMinio();
-    if (answer.refused(it -> it.unset() || it.notImplemented())) {
+    BufferedResponse response = source.server().response(source.request("policy"));
+    ofMinio = response.ofMinio();
+    if (response.refused(it -> it.unset() || it.notImplemented())) {
       return Optional.empty();
     }
-    String json = new String(answer.body().toArray(), UTF_8).strip();
+    String json = new String(response.body().toArray(), UTF_8).strip();
     if (!json.startsWith("{")) {
       unknown.add(BucketSetting.POLICY);
       source.omit(
-          answer.refused(Refusal::denied)
+          response.refused(ErrorResponse::denied)
               ? "policy (the key may not read that)"
               : "policy (the source does not send it)");
       return Optional.empty();

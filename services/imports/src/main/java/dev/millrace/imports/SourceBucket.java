@@ -3,10 +3,10 @@ package dev.millrace.imports;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ObjectLock;
-import dev.millrace.s3client.Document;
+import dev.millrace.s3client.BufferedResponse;
+import dev.millrace.s3client.ErrorResponse;
 import dev.millrace.s3client.ListedVersion;
 import dev.millrace.s3client.ObjectListing;
-import dev.millrace.s3client.Refusal;
 import dev.millrace.s3client.Request;
 import dev.millrace.s3client.S3Client;
 import dev.millrace.s3client.protocol.S3Exception;
@@ -41,7 +41,7 @@ final class SourceBucket {
             .map(xml -> xml.text("Status").orElse("").matches("Enabled|Suspended"))
             .orElseGet(() -> showsVersions(prefix));
     this.listing =
-        new ObjectListing(server::document, name, prefix, versioned && mayListVersions(prefix));
+        new ObjectListing(server::response, name, prefix, versioned && mayListVersions(prefix));
     this.objectLock =
         versioned || versioning.isEmpty()
             ? read(request("object-lock"), "ObjectLockConfiguration", "object locks")
@@ -51,9 +51,9 @@ final class SourceBucket {
 
   private boolean showsVersions(String prefix) {
     return mayListVersions(prefix)
-        && new ObjectListing(server::document, name, prefix, true)
+        && new ObjectListing(server::response, name, prefix, true)
             .entries()
-            .anyMatch(it -> it.deleteMarker() || !it.isNull());
+            .anyMatch(it -> it.deleteMarker() || !it.isNullVersion());
   }
 
   private boolean mayListVersions(String prefix) {
@@ -61,8 +61,8 @@ final class SourceBucket {
         Request.get(
             name,
             Map.of("versions", "", "prefix", prefix, "max-keys", "1", "encoding-type", "url"));
-    Document answer = server.document(first);
-    if (answer.refused(it -> it.denied() || it.notImplemented())) {
+    BufferedResponse response = server.response(first);
+    if (response.refused(it -> it.denied() || it.notImplemented())) {
       omit("older versions and version ids (the source does not list them for this key)");
       return false;
     }
@@ -125,15 +125,15 @@ final class SourceBucket {
   ///
   /// @return empty if the access key may not read it
   Optional<XmlElement> read(Request request, String root, String what) {
-    Document answer = server.document(request);
-    if (answer.refused(Refusal::denied)) {
+    BufferedResponse response = server.response(request);
+    if (response.refused(ErrorResponse::denied)) {
       omit(what + " (the key may not read that)");
       return Optional.empty();
     }
     return Optional.of(
-        answer.refused(it -> it.unset() || it.notImplemented())
+        response.refused(it -> it.unset() || it.notImplemented())
             ? empty(root)
-            : answer.read(root, xml -> xml));
+            : response.read(root, xml -> xml));
   }
 
   private static XmlElement empty(String root) {
@@ -190,9 +190,9 @@ final class SourceBucket {
   /// isn't proof.
   ///
   /// @param id the version id, or empty for the current version
-  boolean lacks(String key, String id) {
+  boolean isConfirmedMissing(String key, String id) {
     var head =
         Request.of("HEAD", name + "/" + key, id.isEmpty() ? Map.of() : Map.of("versionId", id));
-    return server.document(head).refused(it -> it.status() == 404);
+    return server.response(head).refused(it -> it.status() == 404);
   }
 }

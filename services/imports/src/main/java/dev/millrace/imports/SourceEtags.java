@@ -39,7 +39,7 @@ final class SourceEtags {
           server.send(
               Request.of("HEAD", bucket, version, Map.of("partNumber", Integer.toString(number))));
       String length = part.header("content-length");
-      if (part.refusal().isPresent()
+      if (part.errorResponse().isPresent()
           || !part.header("x-amz-mp-parts-count").equals(form.group(1))
           || !length.matches("[1-9][0-9]{0,12}")) {
         return Optional.empty();

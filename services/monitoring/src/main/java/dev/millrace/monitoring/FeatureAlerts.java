@@ -5,7 +5,7 @@ import dev.millrace.monitoring.events.EventHealth;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.duty.DutyRun;
 import dev.millrace.records.Records;
-import dev.millrace.rights.accounts.DepartureCheck;
+import dev.millrace.rights.accounts.DepartedUserCheck;
 import dev.millrace.rights.quotas.StoredQuotas;
 import dev.millrace.rules.RuleRecords;
 import java.util.Map;
@@ -27,7 +27,7 @@ public final class FeatureAlerts {
         alerts.putAll(new StoredQuotas(catalog).alerts(told));
         alerts.putAll(new RuleRecords(new Records(catalog)).alerts());
         alerts.putAll(new EventHealth(catalog).alerts());
-        alerts.putAll(DepartureCheck.alerts(new Records(catalog)));
+        alerts.putAll(DepartedUserCheck.alerts(new Records(catalog)));
       } catch (MillraceException e) {
         DutyRun.failed(e);
         told.forEach(alerts::putIfAbsent);

@@ -35,7 +35,7 @@ public final class DeltaLogReader {
   private static final Duration POLL_TIME = Duration.ofSeconds(10);
   private static final int MAX_POLLS = 6;
 
-  private final Versions versions;
+  private final UncheckedVersionLookup versions;
   private final Millrace backend;
 
   /// Caches the settings of each log file. The protocol is usually in the oldest commit, so without
@@ -43,7 +43,7 @@ public final class DeltaLogReader {
   private final LruMap<VersionId, Map<DeltaActions.Setting, Boolean>> settings =
       new LruMap<>(CACHED_FILES);
 
-  public DeltaLogReader(Versions versions, Millrace backend) {
+  public DeltaLogReader(UncheckedVersionLookup versions, Millrace backend) {
     this.versions = versions;
     this.backend = backend;
   }
@@ -76,7 +76,7 @@ public final class DeltaLogReader {
     var bytes = new ByteArrayOutputStream();
     return file.sizeBytes() > MAX_JSON_BYTES
         ? Optional.empty()
-        : Versions.unlessMissing(
+        : UncheckedVersionLookup.unlessMissing(
                 () -> backend.files().get(ObjectRef.of(file), ByteRange.whole(), bytes))
             .map(_ -> bytes.toByteArray());
   }

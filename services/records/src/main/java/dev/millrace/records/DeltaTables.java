@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 
 /// Looks up individual files in the logs of a bucket's Delta tables, for queries that don't receive
 /// the log themselves. It checks no permissions. Thread-safe. See `docs/design/programs.md`.
-public record DeltaTables(Versions versions, DeltaLogReader reader, BucketName bucket) {
+public record DeltaTables(
+    UncheckedVersionLookup versions, DeltaLogReader reader, BucketName bucket) {
   /// A data file's state according to its table's log. If one commit has two actions for a file,
   /// the constant declared later wins.
   public enum State {

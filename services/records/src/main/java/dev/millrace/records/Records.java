@@ -29,8 +29,8 @@ public final class Records {
     this.catalog = catalog;
   }
 
-  public Versions versions() {
-    return new Versions(catalog);
+  public UncheckedVersionLookup versions() {
+    return new UncheckedVersionLookup(catalog);
   }
 
   public <T extends Record> Optional<Row<T>> get(Kind<T> kind, String key) {

@@ -144,7 +144,7 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     // Earlier releases killed background processes, so the outputs of such a command are checked
     // again.
     return pattern.program() instanceof Program.Executable command
-            && BackgroundProcesses.evident(command)
+            && BackgroundProcesses.usesBackgroundSyntax(command)
             && parts.records().inForce(FeatureFormat.RELEASE_06)
         ? Optional.of(version.orElse("") + "+background")
         : version;

@@ -10,8 +10,8 @@ import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.catalog.FormerName;
-import dev.millrace.records.Versions;
+import dev.millrace.model.catalog.MoveRecord;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.move.Move;
 import java.util.List;
 import java.util.Optional;
@@ -29,9 +29,9 @@ final class OutputMoves {
   private final StoredRule rule;
   private final Move move;
   private final RuleScope scope;
-  private final Versions versions;
+  private final UncheckedVersionLookup versions;
   private final Caller owner;
-  private final Outputs outputs;
+  private final OutputOwnership ownership;
   private final OutputSources sources;
 
   OutputMoves(RuleParts parts, StoredRule rule, Move move) {
@@ -41,14 +41,15 @@ final class OutputMoves {
     this.scope = rule.scope();
     this.versions = parts.versions();
     this.owner = parts.accounts().apply(rule.owner().id()).orElse(move.caller());
-    this.outputs = new Outputs(parts, rule, parts.ledger(rule), parts.action(rule, owner));
+    this.ownership =
+        new OutputOwnership(parts, rule, parts.trackedFiles(rule), parts.action(rule, owner));
     this.sources = new OutputSources(parts);
   }
 
   /// Returns the outputs to include in the move itself. These are the output folder of a moved
   /// folder, or else the outputs of files that have already left the rule, because the rule doesn't
   /// see their moves.
-  Stream<Renamed> along() {
+  Stream<Renamed> outputsToMove() {
     return move.renames().stream()
         .flatMap(rename -> wholeFolder(rename).map(Stream::of).orElseGet(() -> ofLeft(rename)));
   }
@@ -74,30 +75,30 @@ final class OutputMoves {
 
   /// Counts the queued inputs that the move takes out of the rule before they have been processed.
   long unprocessed() {
-    return outputs
+    return ownership
         .names()
-        .ledger()
+        .trackedFiles()
         .files(TrackedFile.State.QUEUED)
         .filter(file ->
             move.target(KeyScope.of(scope.bucket(), file.input()))
-                .filter(to -> !outputs.isInput(to))
+                .filter(to -> !ownership.isInput(to))
                 .isPresent())
         .filter(file -> versions.find(file.in(scope.bucket())).isPresent())
         .count();
   }
 
-  /// Predicts the moves that [Relocation] will make afterwards. They are derived from names alone,
-  /// because a job may still store an output before then.
+  /// Predicts the moves that [OutputRelocation] will make afterwards. They are derived from names
+  /// alone, because a job may still store an output before then.
   Stream<Move> later() {
     Stream<Renamed> ofInputs =
         move.renames().stream()
             .filter(
-                it -> it.from().folder() ? scope.mayRead(it.from()) : outputs.isInput(it.from()))
+                it -> it.from().folder() ? scope.mayRead(it.from()) : ownership.isInput(it.from()))
             .filter(it -> !goesAlong(folderOf(it.from())))
             .flatMap(rename -> eachFile(rename, this::ofInput));
     return Stream.concat(ofInputs, move.renames().stream().flatMap(this::ofUnfollowed))
         .filter(it -> !it.from().equals(it.to()) && move.target(it.from()).isEmpty())
-        .gather(Gatherers.windowFixed(Relocation.BATCH_OUTPUTS))
+        .gather(Gatherers.windowFixed(OutputRelocation.BATCH_OUTPUTS))
         .map(renames -> new Move(owner, renames, false, true, Optional.empty()));
   }
 
@@ -115,7 +116,7 @@ final class OutputMoves {
 
   private Optional<KeyScope> folderOutside(KeyScope folder) {
     return folder.folder() && !folder.covers(scope.input())
-        ? amongOutputs(Outputs.LEFT + outputs.pathOutside(folder))
+        ? amongOutputs(OutputOwnership.LEFT + ownership.pathOutside(folder))
         : Optional.empty();
   }
 
@@ -138,7 +139,7 @@ final class OutputMoves {
   }
 
   private boolean isIn(KeyScope folder, ObjectRef input) {
-    ObjectRef present = FormerName.present(parts.catalog()::query, input);
+    ObjectRef present = MoveRecord.present(parts.catalog()::query, input);
     return folder.covers(KeyScope.of(present.bucket(), present.key()));
   }
 
@@ -156,7 +157,7 @@ final class OutputMoves {
   }
 
   private Stream<Renamed> ofInput(Renamed file) {
-    return outputs.isInput(file.from())
+    return ownership.isInput(file.from())
         ? outputVersions(file.from()).stream().flatMap(version -> places(file, version).stream())
         : Stream.empty();
   }
@@ -164,14 +165,14 @@ final class OutputMoves {
   /// Returns the output renames for files that have left the rule, but that a blocked or busy rule
   /// hasn't followed yet.
   private Stream<Renamed> ofUnfollowed(Renamed rename) {
-    return FormerName.arriving(parts.catalog()::query, rename.from())
-        .filter(it -> it.whole() && outputs.isInput(it.from()) && !outputs.isInput(it.to()))
+    return MoveRecord.arriving(parts.catalog()::query, rename.from())
+        .filter(it -> it.whole() && ownership.isInput(it.from()) && !ownership.isInput(it.to()))
         .filter(it ->
-            outputs
+            ownership
                 .names()
-                .ledger()
+                .trackedFiles()
                 .file(new ObjectKey(it.from().path()))
-                .flatMap(file -> NewName.of(parts, scope.bucket(), file))
+                .flatMap(file -> MovedInputName.of(parts, scope.bucket(), file))
                 .filter(next -> next.name().equals(it.to()))
                 .isPresent())
         .map(it -> new Renamed(it.from(), it.to().moved(rename.from(), rename.to())))
@@ -180,13 +181,13 @@ final class OutputMoves {
 
   private Stream<Renamed> ofLeft(Renamed rename) {
     Optional<KeyScope> area =
-        rename.from().folder() ? folderOutside(rename.from()) : amongOutputs(Outputs.LEFT);
+        rename.from().folder() ? folderOutside(rename.from()) : amongOutputs(OutputOwnership.LEFT);
     return area.filter(it -> !versions.isVacant(it)).stream()
         .flatMap(_ -> eachFile(rename, this::ofLeftFile));
   }
 
   private Stream<Renamed> ofLeftFile(Renamed file) {
-    if (outputs.isInput(file.from())
+    if (ownership.isInput(file.from())
         || (move.skips() && versions.current(file.to()).findAny().isPresent())) {
       return Stream.empty();
     }
@@ -247,9 +248,9 @@ final class OutputMoves {
   private KeyScope place(KeyScope file, Optional<VersionId> version) {
     var key = new ObjectKey(file.path());
     String name =
-        outputs.nameOf(
+        ownership.nameOf(
             file.bucket(), version.map(id -> TrackedFile.of(key, id)).orElse(TrackedFile.of(key)));
-    return unlessRefused(() -> outputs.place(name))
+    return unlessRefused(() -> ownership.place(name))
         .orElseGet(() -> new KeyScope(scope.output().bucket(), scope.output().path() + name));
   }
 
@@ -280,7 +281,7 @@ final class OutputMoves {
     try {
       return Optional.of(call.get());
     } catch (MillraceException e) {
-      if (Dispatcher.mayPass(e)) {
+      if (RuleDispatcher.isTransient(e)) {
         throw e;
       }
       return Optional.empty();

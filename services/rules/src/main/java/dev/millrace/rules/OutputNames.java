@@ -10,15 +10,16 @@ import java.util.stream.Stream;
 /// output folder. Thread-safe.
 ///
 /// @param program empty for an analysis or a summary
-record OutputNames(String rule, RuleScope scope, Optional<Program> program, RuleLedger ledger) {
-  OutputNames(StoredRule rule, RuleLedger ledger) {
+record OutputNames(
+    String rule, RuleScope scope, Optional<Program> program, TrackedFileStore trackedFiles) {
+  OutputNames(StoredRule rule, TrackedFileStore trackedFiles) {
     this(
         rule.name(),
         rule.scope(),
         rule.summaryName().isPresent()
             ? Optional.empty()
             : rule.job().map(Jobs.JobRequest::program),
-        ledger);
+        trackedFiles);
   }
 
   /// Returns the name of a file's output, which may be a folder. Empty for a recording that was
@@ -29,7 +30,7 @@ record OutputNames(String rule, RuleScope scope, Optional<Program> program, Rule
 
   /// Returns the inputs that have this output. Their names differ from it at most by an extension.
   Stream<TrackedFile> inputsOf(String output) {
-    return ledger
+    return trackedFiles
         .filesNamed(scope.input().path() + stem(output))
         .filter(file -> of(file).equals(output));
   }

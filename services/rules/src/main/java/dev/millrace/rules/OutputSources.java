@@ -11,7 +11,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.StoredVersion;
-import dev.millrace.model.catalog.FormerName;
+import dev.millrace.model.catalog.MoveRecord;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -90,10 +90,10 @@ final class OutputSources {
     KeyScope name = KeyScope.of(file.bucket(), file.key());
     for (Set<KeyScope> seen = new HashSet<>(); seen.add(name); ) {
       name =
-          FormerName.arriving(parts.catalog()::query, name)
+          MoveRecord.arriving(parts.catalog()::query, name)
               .filter(move -> move.whole() && move.versions().contains(file.id()))
               .findFirst()
-              .map(FormerName::from)
+              .map(MoveRecord::from)
               .orElse(name);
     }
     return name;
@@ -111,7 +111,7 @@ final class OutputSources {
 
   /// Returns an input's current name after whole-history moves, or empty if that file is deleted.
   Optional<KeyScope> presentName(ObjectRef input) {
-    return existing(FormerName.present(parts.catalog()::query, input));
+    return existing(MoveRecord.present(parts.catalog()::query, input));
   }
 
   /// Returns an input's current name after whole-history moves and after renames by `mv` and the
@@ -119,13 +119,13 @@ final class OutputSources {
   Optional<KeyScope> lastName(ObjectRef input) {
     ObjectRef last = input;
     for (Optional<ObjectRef> next = Optional.of(input); next.isPresent(); next = renamed(last)) {
-      last = FormerName.present(parts.catalog()::query, next.get());
+      last = MoveRecord.present(parts.catalog()::query, next.get());
     }
     return existing(last);
   }
 
   private Optional<ObjectRef> renamed(ObjectRef ref) {
-    return FormerName.leaving(parts.catalog()::query, KeyScope.of(ref.bucket(), ref.key()))
+    return MoveRecord.movesFrom(parts.catalog()::query, KeyScope.of(ref.bucket(), ref.key()))
         .filter(
             move -> !move.whole() && ref.version().filter(move.versions()::contains).isPresent())
         .reduce((_, later) -> later)

@@ -12,7 +12,8 @@ import java.util.Optional;
 /// It first rewrites `cohort.csv`, so that no outdated result is shown as green. It then queues a
 /// few outdated files whenever nothing else is waiting, so a new file never waits behind the
 /// backlog.
-record Recomputation(RuleParts parts, StoredRule rule, RuleLedger ledger, RuleAction action) {
+record Recomputation(
+    RuleParts parts, StoredRule rule, TrackedFileStore trackedFiles, RuleAction action) {
   /// How far the files have been checked.
   ///
   /// @param after the key of the last file that was checked
@@ -35,13 +36,13 @@ record Recomputation(RuleParts parts, StoredRule rule, RuleLedger ledger, RuleAc
 
   /// Whether any output may still be outdated.
   boolean isPending() {
-    return ledger.progress().recomputing().isPresent() || newDigest().isPresent();
+    return trackedFiles.progress().recomputing().isPresent() || newDigest().isPresent();
   }
 
   private Optional<String> newDigest() {
     var versions = new ProgramVersions(parts);
     Optional<String> digest = versions.digest(rule).map(Sha256::toString);
-    boolean changed = digest.isPresent() && !digest.equals(ledger.progress().programDigest());
+    boolean changed = digest.isPresent() && !digest.equals(trackedFiles.progress().programDigest());
     return changed && versions.isUpgradeFinished() ? digest : Optional.empty();
   }
 
@@ -51,22 +52,22 @@ record Recomputation(RuleParts parts, StoredRule rule, RuleLedger ledger, RuleAc
     if (digest.isEmpty()) {
       return;
     }
-    RuleProgress next = ledger.progress().withProgramDigest(digest);
+    RuleProgress next = trackedFiles.progress().withProgramDigest(digest);
     if (next.outcomes() == 0) {
-      ledger.commit(next);
+      trackedFiles.commit(next);
     } else if (action instanceof SummaryAction) {
-      ledger.commit(next.withCohortDue());
+      trackedFiles.commit(next.withCohortDue());
     } else {
       if (rule.summarizes()) {
-        new CohortWriter(parts, rule).writeNow(ledger);
+        new SummaryWriter(parts, rule).writeNow(trackedFiles);
       }
-      ledger.commit(next.withRecomputing(Optional.of(Cursor.START)));
+      trackedFiles.commit(next.withRecomputing(Optional.of(Cursor.START)));
     }
   }
 
   /// Queues the next outdated files, unless the rule has more urgent work.
   void advance() {
-    RuleProgress progress = ledger.progress();
+    RuleProgress progress = trackedFiles.progress();
     int freeJobs = action.mostJobs() / JOB_SHARE - progress.jobs().size();
     Cursor cursor = progress.recomputing().orElse(null);
     if (cursor == null
@@ -79,24 +80,24 @@ record Recomputation(RuleParts parts, StoredRule rule, RuleLedger ledger, RuleAc
     boolean stretchOver =
         Math.abs(now - cursor.resumedMillis())
             > STRETCH_MILLIS + STRETCH_MILLIS_PER_FILE * progress.count(TrackedFile.State.DONE);
-    if (stretchOver && new CohortWriter(parts, rule).isDue(progress)) {
+    if (stretchOver && new SummaryWriter(parts, rule).isDue(progress)) {
       return;
     }
     int wanted = freeJobs * Math.min(MAX_FILES_PER_JOB, action.mostFiles());
-    List<RuleLedger.Transition> outdated = new ArrayList<>();
-    Iterator<TrackedFile> files = ledger.filesAfter(cursor.after()).iterator();
+    List<TrackedFileStore.Transition> outdated = new ArrayList<>();
+    Iterator<TrackedFile> files = trackedFiles.filesAfter(cursor.after()).iterator();
     String after = cursor.after();
     for (int i = 0; i < MAX_CHECKED_FILES && outdated.size() < wanted && files.hasNext(); i++) {
       TrackedFile file = files.next();
       after = file.key().value();
       if (new ProgramVersions(parts)
           .isOutdated(rule, file.inJob() ? file.job() : file.producer().or(file::job))) {
-        outdated.add(new RuleLedger.Transition(file, file.changed()));
+        outdated.add(new TrackedFileStore.Transition(file, file.changed()));
       }
     }
-    ledger.apply(outdated);
-    ledger.commit(
-        ledger
+    trackedFiles.apply(outdated);
+    trackedFiles.commit(
+        trackedFiles
             .progress()
             .withRecomputing(
                 files.hasNext()

@@ -16,11 +16,11 @@ import dev.millrace.client.operation.RuleOperations.RuleName;
 import dev.millrace.client.operation.RuleOperations.RuleStatus;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.records.ContendedUpdates;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.Updates;
 import dev.millrace.records.audit.Audit;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,7 +46,7 @@ public final class RuleAdmin {
   private final Function<String, Optional<String>> accountIds;
   private final Records records;
   private final RuleViews views;
-  private final Updates updates = new Updates();
+  private final ContendedUpdates updates = new ContendedUpdates();
 
   /// @param accountIds looks up an account's id by name
   public RuleAdmin(
@@ -151,11 +151,11 @@ public final class RuleAdmin {
                     .formatted(Text.printable(name))));
   }
 
-  private Orphans orphans(Caller caller, RuleName name) {
+  private OrphanedOutputs orphans(Caller caller, RuleName name) {
     StoredRule rule = find(caller, name).value();
     KeyScope output = rule.scope().output();
     parts.guard().require(caller, Right.READ, output.bucket(), output.path());
-    return new Orphans(parts, rule, parts.ledger(rule), parts.action(rule, caller));
+    return new OrphanedOutputs(parts, rule, parts.trackedFiles(rule), parts.action(rule, caller));
   }
 
   private RuleList list(Caller caller, RuleFilter filter) {
@@ -195,9 +195,9 @@ public final class RuleAdmin {
             () -> {
               Row<StoredRule> row = find(caller, name);
               StoredRule changed = change.apply(row.value());
-              RuleLedger ledger = parts.ledger(changed);
-              RuleProgress progress = ledger.progress().withProblem(Optional.empty());
-              ledger.commit(
+              TrackedFileStore trackedFiles = parts.trackedFiles(changed);
+              RuleProgress progress = trackedFiles.progress().withProblem(Optional.empty());
+              trackedFiles.commit(
                   rescan || !changed.bucketIds().equals(row.value().bucketIds())
                       ? progress.rescanning()
                       : progress,
@@ -222,7 +222,8 @@ public final class RuleAdmin {
     var _ = change(caller, name, "remove-rule", same -> same, false);
     parts.cancelJobs(rule, _ -> true);
 
-    for (Kind<?> kind : List.of(RuleLedger.BY_COMPANION, RuleLedger.BY_STATE, RuleLedger.FILES)) {
+    for (Kind<?> kind :
+        List.of(TrackedFileStore.BY_COMPANION, TrackedFileStore.BY_STATE, TrackedFileStore.FILES)) {
       records.stream(kind, rule.id() + "/")
           .map(row -> kind.delete(row.key()))
           .gather(Gatherers.windowFixed(RecordChange.COMMAND_CHANGES))
@@ -235,7 +236,7 @@ public final class RuleAdmin {
             records.change(
                 StoredRule.KIND.delete(row),
                 RuleProgress.KIND.delete(rule.id()),
-                CohortWriter.KIND.delete(rule.id())));
+                SummaryWriter.KIND.delete(rule.id())));
   }
 
   private Row<StoredRule> find(Caller caller, RuleName name) {

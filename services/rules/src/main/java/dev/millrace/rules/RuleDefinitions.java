@@ -136,8 +136,8 @@ record RuleDefinitions(RuleParts parts) {
     List<RecordChange> changes = admission(after);
     left.forEach(feed -> changes.add(feed.cancellation(before.subscriber())));
     Collections.addAll(changes, StoredRule.KIND.replace(row, after), auditEntry);
-    RuleLedger ledger = parts.ledger(after);
-    RuleProgress progress = ledger.progress().withProblem(Optional.empty());
+    TrackedFileStore trackedFiles = parts.trackedFiles(after);
+    RuleProgress progress = trackedFiles.progress().withProblem(Optional.empty());
     boolean same =
         after.definition().equals(before.definition())
             && after.bucketIds().equals(before.bucketIds());
@@ -145,7 +145,7 @@ record RuleDefinitions(RuleParts parts) {
       // Release 0.3 would keep the files that the rule no longer selects.
       parts.records().requireFormat(FeatureFormat.MOVES);
     }
-    ledger.commit(
+    trackedFiles.commit(
         same
             ? progress
             : progress

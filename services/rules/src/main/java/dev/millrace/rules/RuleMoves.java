@@ -15,7 +15,7 @@ import dev.millrace.model.KeyPattern;
 import dev.millrace.model.KeyScope;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.records.move.Move;
 import dev.millrace.records.move.MoveParticipant;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /// Updates a rule when its input or output folder is moved. The rule is changed before the first
 /// file moves, and waits until the last one has moved. [OutputMoves] determines which outputs are
-/// included in the move, and [Relocation] moves the others afterwards. Thread-safe.
+/// included in the move, and [OutputRelocation] moves the others afterwards. Thread-safe.
 public final class RuleMoves implements MoveParticipant {
   private static final String SUBJECT = "rule";
 
@@ -45,7 +45,7 @@ public final class RuleMoves implements MoveParticipant {
     for (StoredRule rule : parts.rules().toList()) {
       if (isMoved(move, rule)) {
         effects.add(
-            obstacle(move, rule)
+            blockingReason(move, rule)
                 .map(why -> effect(Outcome.STAYS, rule, "stays with the old name, because " + why))
                 .orElseGet(() -> following(move, rule)));
       } else if (hasResults(rule)) {
@@ -123,15 +123,15 @@ public final class RuleMoves implements MoveParticipant {
     return parts
         .rules()
         .filter(rule -> !isMoved(move, rule) && hasResults(rule))
-        .flatMap(rule -> new OutputMoves(parts, rule, move).along());
+        .flatMap(rule -> new OutputMoves(parts, rule, move).outputsToMove());
   }
 
   @Override
   public Stream<Move> consequences(Move move) {
     return parts
         .rules()
-        .filter(
-            rule -> move.target(rule.scope().input()).isEmpty() || obstacle(move, rule).isPresent())
+        .filter(rule ->
+            move.target(rule.scope().input()).isEmpty() || blockingReason(move, rule).isPresent())
         .filter(this::hasResults)
         .flatMap(rule -> new OutputMoves(parts, rule, move).later());
   }
@@ -144,7 +144,7 @@ public final class RuleMoves implements MoveParticipant {
   }
 
   private boolean hasItsBuckets(StoredRule rule) {
-    return Versions.unlessMissing(() -> parts.bucketIds(rule.definition()))
+    return UncheckedVersionLookup.unlessMissing(() -> parts.bucketIds(rule.definition()))
         .equals(Optional.of(rule.bucketIds()));
   }
 
@@ -177,7 +177,7 @@ public final class RuleMoves implements MoveParticipant {
   /// Returns the reason why a rule can't follow a move, if there is one. Someone who doesn't manage
   /// the rule must not be able to redirect it to other people's files, or its results to another
   /// bucket.
-  private Optional<String> obstacle(Move move, StoredRule rule) {
+  private Optional<String> blockingReason(Move move, StoredRule rule) {
     RuleScope scope = rule.scope();
     if (!parts.records().inForce(FeatureFormat.MOVES)) {
       return Optional.of("the cluster’s upgrade is not finished");
@@ -258,12 +258,12 @@ public final class RuleMoves implements MoveParticipant {
   /// Cancels the jobs that would write under the old name, which a `Deny` statement stops covering
   /// when the move finishes.
   private void cancelJobsOfMovedOutputs(Move move, StoredRule rule) {
-    var names = new OutputNames(rule, parts.ledger(rule));
+    var names = new OutputNames(rule, parts.trackedFiles(rule));
     RuleScope scope = names.scope();
     parts.cancelJobs(
         rule,
         job ->
-            names.ledger().files(job).stream()
+            names.trackedFiles().files(job).stream()
                 .filter(file -> move.target(KeyScope.of(scope.bucket(), file.input())).isPresent())
                 .map(file -> scope.output() + names.of(file))
                 .anyMatch(output ->
@@ -276,7 +276,7 @@ public final class RuleMoves implements MoveParticipant {
         parts
             .records()
             .get(StoredRule.KIND, name)
-            .filter(it -> isMoved(move, it.value()) && obstacle(move, it.value()).isEmpty());
+            .filter(it -> isMoved(move, it.value()) && blockingReason(move, it.value()).isEmpty());
     row.ifPresent(it -> {
       StoredRule before = it.value();
       RuleDefinition next = moved(move, before);

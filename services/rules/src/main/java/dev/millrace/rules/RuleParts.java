@@ -21,7 +21,7 @@ import dev.millrace.net.Catalog;
 import dev.millrace.records.DeltaTables;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.feed.Feed;
 import dev.millrace.rights.guard.Guard;
 import java.util.Collection;
@@ -62,8 +62,8 @@ public record RuleParts(
     return things.stream().gather(Gatherers.mapConcurrent(LOOKUPS_AT_ONCE, query)).toList();
   }
 
-  Versions versions() {
-    return new Versions(catalog);
+  UncheckedVersionLookup versions() {
+    return new UncheckedVersionLookup(catalog);
   }
 
   DeltaTables deltaTables(BucketName bucket) {
@@ -74,8 +74,8 @@ public record RuleParts(
     return new Feed(catalog, bucket);
   }
 
-  RuleLedger ledger(StoredRule rule) {
-    return new RuleLedger(records(), rule, ids);
+  TrackedFileStore trackedFiles(StoredRule rule) {
+    return new TrackedFileStore(records(), rule, ids);
   }
 
   Moves moves() {
@@ -93,9 +93,9 @@ public record RuleParts(
   }
 
   void cancelJobs(StoredRule rule, Predicate<JobId> which) {
-    for (RuleProgress.Batch batch : ledger(rule).progress().jobs()) {
+    for (RuleProgress.Batch batch : trackedFiles(rule).progress().jobs()) {
       if (which.test(batch.job())) {
-        var _ = Versions.unlessMissing(() -> engine.jobs().cancel(batch.job()));
+        var _ = UncheckedVersionLookup.unlessMissing(() -> engine.jobs().cancel(batch.job()));
       }
     }
   }

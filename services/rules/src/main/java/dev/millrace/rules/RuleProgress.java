@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// A rule's progress. It is stored under the rule's id, and replaced by every commit of
-/// [RuleLedger].
+/// [TrackedFileStore].
 ///
 /// @param writer identifies the ledger instance that wrote this record
 /// @param counts the number of files in each state, by state name

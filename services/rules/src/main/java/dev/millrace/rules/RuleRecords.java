@@ -31,11 +31,11 @@ public record RuleRecords(Records records) {
     return List.of(
         StoredRule.KIND,
         RuleProgress.KIND,
-        RuleLedger.FILES,
-        RuleLedger.BY_STATE,
-        RuleLedger.BY_COMPANION,
+        TrackedFileStore.FILES,
+        TrackedFileStore.BY_STATE,
+        TrackedFileStore.BY_COMPANION,
         RuleAdmin.ADDITION,
-        CohortWriter.KIND);
+        SummaryWriter.KIND);
   }
 
   /// A rule that was blocked in its last step. A rule that is only waiting for a node doesn't
@@ -105,7 +105,7 @@ public record RuleRecords(Records records) {
             .problem()
             .or(() ->
                 records
-                    .get(CohortWriter.KIND, rule.id())
+                    .get(SummaryWriter.KIND, rule.id())
                     .flatMap(row -> row.value().failure())
                     .map(why ->
                         rule.summaryName()
@@ -118,9 +118,11 @@ public record RuleRecords(Records records) {
     // A rule that sends only links does not name its recordings here either.
     boolean named =
         !rule.options().findings().equals(Optional.of(RuleOperations.FindingDetail.LINK));
-    String prefix = RuleLedger.statePrefix(rule.id(), TrackedFile.State.FAILED);
+    String prefix = TrackedFileStore.statePrefix(rule.id(), TrackedFile.State.FAILED);
     for (Row<TrackedFile> row :
-        records.list(RuleLedger.BY_STATE, prefix, Optional.empty(), NAMED_FAILURES).entries()) {
+        records
+            .list(TrackedFileStore.BY_STATE, prefix, Optional.empty(), NAMED_FAILURES)
+            .entries()) {
       ObjectKey file = row.value().input();
       alerts.put(
           key + "/" + Sha256.of(file.utf8()),
@@ -151,28 +153,28 @@ public record RuleRecords(Records records) {
   public void forget(BucketName bucket, Predicate<ObjectKey> erased, IdSource ids) {
     for (StoredRule rule : rules().filter(it -> it.buckets().contains(bucket)).toList()) {
       Records.retry(() -> {
-        var ledger = new RuleLedger(records, rule, ids);
+        var trackedFiles = new TrackedFileStore(records, rule, ids);
         // An erased recording that had left the rule has a row in the summary, but no ledger
         // record.
         RuleProgress progress =
-            ledger
+            trackedFiles
                 .progress()
                 .withCohortDue()
                 .withRecomputing(
-                    ledger.progress().recomputing().map(_ -> Recomputation.Cursor.START));
+                    trackedFiles.progress().recomputing().map(_ -> Recomputation.Cursor.START));
         // This commit aborts any step in progress. The scan position is reset because it is a file
         // name too.
-        ledger.commit(progress.scanAfter().isPresent() ? progress.rescanning() : progress);
+        trackedFiles.commit(progress.scanAfter().isPresent() ? progress.rescanning() : progress);
         if (!rule.definition().bucket().equals(bucket)) {
           return;
         }
-        ledger.apply(
-            ledger
+        trackedFiles.apply(
+            trackedFiles
                 .filesAfter("")
                 .filter(file ->
                     erased.test(file.input()) || file.companions().stream().anyMatch(erased))
                 .map(file ->
-                    new RuleLedger.Transition(
+                    new TrackedFileStore.Transition(
                         Optional.of(file),
                         erased.test(file.input()) ? Optional.empty() : Optional.of(file.changed())))
                 .toList());

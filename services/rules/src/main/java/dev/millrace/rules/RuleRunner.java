@@ -58,7 +58,7 @@ public final class RuleRunner {
     if (!rule.paused() && rule.summarizes()) {
       steps.put(
           "cohort of rule " + rule.name(),
-          () -> unlessWaiting(rule, new CohortWriter(parts, rule)::run));
+          () -> unlessWaiting(rule, new SummaryWriter(parts, rule)::run));
     }
     return steps;
   }
@@ -74,7 +74,7 @@ public final class RuleRunner {
   }
 
   private void step(StoredRule rule) {
-    RuleLedger ledger = parts.ledger(rule);
+    TrackedFileStore trackedFiles = parts.trackedFiles(rule);
     // A later change to the rule makes the ledger's commits fail. This check detects an earlier
     // change.
     if (!parts
@@ -86,7 +86,7 @@ public final class RuleRunner {
     }
     Optional<ErrorMessage> problem;
     try {
-      problem = work(rule, ledger);
+      problem = work(rule, trackedFiles);
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.PRECONDITION_FAILED
           || e.code() == ErrorCode.INTERRUPTED
@@ -107,35 +107,36 @@ public final class RuleRunner {
               ErrorMessage.of(
                   ErrorCode.BUG,
                   "rule: an internal error: this is a bug, please report it with the node's log"));
-      if (!hasProblem(ledger, problem)) {
+      if (!hasProblem(trackedFiles, problem)) {
         LOG.error("event=rule-failed rule={}", rule.name(), e);
       }
     }
-    if (!hasProblem(ledger, problem)) {
-      ledger.commit(ledger.progress().withProblem(problem.map(parts.records()::storable)));
+    if (!hasProblem(trackedFiles, problem)) {
+      trackedFiles.commit(
+          trackedFiles.progress().withProblem(problem.map(parts.records()::storable)));
       LOG.info("event=rule-changed rule={} blocked={}", rule.name(), problem.isPresent());
     }
   }
 
-  private static boolean hasProblem(RuleLedger ledger, Optional<ErrorMessage> problem) {
-    return problem.map(ErrorMessage::text).equals(ledger.progress().problem());
+  private static boolean hasProblem(TrackedFileStore trackedFiles, Optional<ErrorMessage> problem) {
+    return problem.map(ErrorMessage::text).equals(trackedFiles.progress().problem());
   }
 
   /// Does the work of one step, and returns the quota error that blocks the rule, if there is one.
-  private Optional<ErrorMessage> work(StoredRule rule, RuleLedger ledger) {
+  private Optional<ErrorMessage> work(StoredRule rule, TrackedFileStore trackedFiles) {
     Caller owner = parts.owner(rule);
     RuleAction action = parts.action(rule, owner);
-    var outputs = new Outputs(parts, rule, ledger, action);
-    var dispatcher = new Dispatcher(parts, rule, ledger, action, outputs, owner);
-    var recomputation = new Recomputation(parts, rule, ledger, action);
+    var ownership = new OutputOwnership(parts, rule, trackedFiles, action);
+    var dispatcher = new RuleDispatcher(parts, rule, trackedFiles, action, ownership, owner);
+    var recomputation = new Recomputation(parts, rule, trackedFiles, action);
     recomputation.begin();
-    new Intake(parts, rule, ledger, action, outputs, owner).run();
+    new ChangedFileQueuer(parts, rule, trackedFiles, action, ownership, owner).run();
     dispatcher.collect();
     if (rule.paused()) {
       return Optional.empty();
     }
     recomputation.advance();
-    if (ledger.progress().busy() && !outputs.neighbours().isEmpty()) {
+    if (trackedFiles.progress().busy() && !ownership.neighbours().isEmpty()) {
       synchronized (sharedFolders) {
         dispatcher.dispatch();
       }

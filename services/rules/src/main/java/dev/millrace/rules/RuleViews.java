@@ -31,9 +31,9 @@ record RuleViews(RuleParts parts) {
     // Read the feed before the progress, so that every change shows up in at least one of them.
     boolean behind = rule.buckets().stream().anyMatch(bucket -> isBehind(rule, bucket));
     Feed.Batch unread = unread(rule, rule.definition().bucket());
-    RuleLedger ledger = parts.ledger(rule);
-    RuleProgress progress = ledger.progress();
-    var cohort = new CohortWriter(parts, rule);
+    TrackedFileStore trackedFiles = parts.trackedFiles(rule);
+    RuleProgress progress = trackedFiles.progress();
+    var cohort = new SummaryWriter(parts, rule);
     RuleScope scope = rule.scope();
     Optional<ErrorMessage> problem = progress.error().or(() -> cohort.refusal(progress));
     Predicate<ObjectKey> taken = scope::selects;
@@ -41,7 +41,7 @@ record RuleViews(RuleParts parts) {
       RuleAction action = parts.action(rule, parts.owner(rule));
       taken = action::takes;
       behind |= !action.software().equals(progress.software());
-      behind |= new Recomputation(parts, rule, ledger, action).isPending();
+      behind |= new Recomputation(parts, rule, trackedFiles, action).isPending();
     } catch (MillraceException e) {
       if (e.code().kind() != ErrorCode.Kind.USER) {
         throw e;
@@ -146,19 +146,19 @@ record RuleViews(RuleParts parts) {
   /// Returns a rule's details. File names are omitted if the caller may no longer read the input
   /// folder.
   RuleDetails details(Caller caller, StoredRule rule) {
-    RuleLedger ledger = parts.ledger(rule);
+    TrackedFileStore trackedFiles = parts.trackedFiles(rule);
     KeyScope input = rule.scope().input();
     boolean named = parts.guard().may(caller, Right.READ, input.bucket(), input.path());
     return new RuleDetails(
         status(rule),
         rule.definition(),
-        named ? inputs(ledger, State.FAILED) : List.of(),
-        named ? inputs(ledger, State.INCOMPLETE) : List.of(),
-        ledger.progress().jobs().stream().map(RuleProgress.Batch::job).toList());
+        named ? inputs(trackedFiles, State.FAILED) : List.of(),
+        named ? inputs(trackedFiles, State.INCOMPLETE) : List.of(),
+        trackedFiles.progress().jobs().stream().map(RuleProgress.Batch::job).toList());
   }
 
-  private static List<RuleInput> inputs(RuleLedger ledger, State state) {
-    return ledger
+  private static List<RuleInput> inputs(TrackedFileStore trackedFiles, State state) {
+    return trackedFiles
         .files(state)
         .limit(Limits.PAGE_ENTRIES)
         .map(file -> new RuleInput(file.input(), file.reason(), file.job(), file.errorInfo()))

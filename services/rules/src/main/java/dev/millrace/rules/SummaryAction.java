@@ -32,7 +32,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// The rule action that runs one query over all of a rule's files. Individual files have no job or
-/// output. A file is done as soon as the rule has seen it, and [CohortWriter] calls [#write] after
+/// output. A file is done as soon as the rule has seen it, and [SummaryWriter] calls [#write] after
 /// each change.
 ///
 /// @param each the action that would run the same query on each file
@@ -110,7 +110,7 @@ record SummaryAction(EachAction each) implements RuleAction {
   /// Computes the summary, unless the stored one was computed from the same versions.
   ///
   /// @throws MillraceException of a retryable kind if the rule or its files have changed
-  void write(StoredRule rule, RuleLedger ledger) {
+  void write(StoredRule rule, TrackedFileStore trackedFiles) {
     RuleScope scope = each.scope();
     ObjectRef output =
         ObjectRef.current(
@@ -125,11 +125,11 @@ record SummaryAction(EachAction each) implements RuleAction {
             .isEmpty()) {
       throw invalid("the folder has another file of this name: rename it, and retry the rule");
     }
-    if (ledger.progress().count(TrackedFile.State.FAILED) > 0) {
+    if (trackedFiles.progress().count(TrackedFile.State.FAILED) > 0) {
       throw invalid("a file has failed: fix the cause, and retry the rule");
     }
     List<ObjectRef> files =
-        ledger
+        trackedFiles
             .filesAfter("")
             .limit(MAX_FILES)
             .map(file -> new ObjectRef(scope.bucket(), file.input(), file.version()))

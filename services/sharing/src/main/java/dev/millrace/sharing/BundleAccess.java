@@ -36,7 +36,7 @@ final class BundleAccess implements PublicLinks.OpenLink {
   private final LinkAccess any;
 
   BundleAccess(List<LinkAccess> all) {
-    any = all.stream().findFirst().orElseThrow(Refusals::unknown);
+    any = all.stream().findFirst().orElseThrow(LinkErrors::unknown);
     Map<String, Integer> numbers = new HashMap<>();
     for (LinkAccess member : all) {
       for (String folder = KeyPaths.parent(member.about().name() + "/");
@@ -141,7 +141,7 @@ final class BundleAccess implements PublicLinks.OpenLink {
   private LinkAccess member(String path) {
     return Optional.ofNullable(members.get(top(path)))
         .filter(LinkAccess::works)
-        .orElseThrow(Refusals::noFile);
+        .orElseThrow(LinkErrors::noFile);
   }
 
   /// The entry directly in `folder` that is or contains `path`.

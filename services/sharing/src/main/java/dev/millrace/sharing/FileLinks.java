@@ -17,7 +17,7 @@ import dev.millrace.net.Catalog;
 import dev.millrace.records.FileIndex;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.move.MovedKey;
 import dev.millrace.sharing.StoredLink.BundleRole;
 import dev.millrace.sharing.StoredLink.Target;
@@ -49,13 +49,13 @@ public final class FileLinks {
 
   private final Catalog catalog;
   private final Records records;
-  private final Versions versions;
+  private final UncheckedVersionLookup versions;
   private final FileIndex<StoredLink> index;
 
   public FileLinks(Catalog catalog) {
     this.catalog = catalog;
     this.records = new Records(catalog);
-    this.versions = new Versions(catalog);
+    this.versions = new UncheckedVersionLookup(catalog);
     this.index =
         new FileIndex<>(
             records,
@@ -80,13 +80,14 @@ public final class FileLinks {
 
   /// Describes a bucket's active links that serve whatever is stored under a name, grouped by that
   /// name.
-  public Map<KeyScope, List<String>> giving(BucketName bucket, long nowMillis) {
-    return giving(bucket, nowMillis, 0);
+  public Map<KeyScope, List<String>> describeActiveLinks(BucketName bucket, long nowMillis) {
+    return describeActiveLinks(bucket, nowMillis, 0);
   }
 
   /// Describes the same links as the other overload, but only those created at or after
   /// `sinceMillis`.
-  public Map<KeyScope, List<String>> giving(BucketName bucket, long nowMillis, long sinceMillis) {
+  public Map<KeyScope, List<String>> describeActiveLinks(
+      BucketName bucket, long nowMillis, long sinceMillis) {
     return within(List.of(new KeyScope(bucket, ""))).stream()
         .filter(
             it -> it.version().isEmpty() && !it.suspended() && it.createdMillis() >= sinceMillis)
@@ -131,8 +132,8 @@ public final class FileLinks {
   }
 
   private void forget(Row<StoredLink> row, Set<String> senders) {
-    Arrivals before = row.value().arrivals().orElse(Arrivals.NONE);
-    Arrivals after = before.withoutSenders(senders);
+    UploadVisitors before = row.value().arrivals().orElse(UploadVisitors.NONE);
+    UploadVisitors after = before.withoutSenders(senders);
     if (!after.equals(before)) {
       records.change(StoredLink.KIND.replace(row, row.value().with(after)));
     }
@@ -148,7 +149,7 @@ public final class FileLinks {
   private List<FileLink> find(List<String> terms) {
     return index.find(terms).stream()
         .filter(row ->
-            Versions.unlessMissing(() -> bucketId(row.value().target().bucket()))
+            UncheckedVersionLookup.unlessMissing(() -> bucketId(row.value().target().bucket()))
                 .equals(Optional.of(row.value().target().bucketId())))
         .map(row -> {
           StoredLink link = row.value();

@@ -25,8 +25,8 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.net.storage.Grants;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Row;
+import dev.millrace.sharing.LinkUsage.Admission;
 import dev.millrace.sharing.StoredLink.Target;
-import dev.millrace.sharing.Usage.Admission;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -51,7 +51,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
   private final Target target;
   private final Caller visitor;
   private final String pass;
-  private final Consumer<ObjectInfo> requests;
+  private final Consumer<ObjectInfo> partialDownloadCounter;
 
   LinkAccess(
       Links links,
@@ -70,7 +70,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
     this.target = link.target();
     this.visitor = visitor;
     this.pass = pass;
-    this.requests = requests;
+    this.partialDownloadCounter = requests;
   }
 
   @Override
@@ -92,7 +92,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
         .sharedBy()
         .map(name -> new AccountOperations.OfUser(Optional.of(name)))
         .flatMap(user ->
-            Refusals.hidingNames(
+            LinkErrors.hidingNames(
                     () -> handlers.call(Caller.HOME, SignInOperations.GET_PROFILE, user))
                 .fullName());
   }
@@ -105,7 +105,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
     var file =
         new RetentionOperations.OfVersion(
             target.bucket(), new ObjectKey(target.path()), target.version());
-    return Refusals.hidingNames(() -> handlers.call(Caller.HOME, RetentionOperations.WHY, file))
+    return LinkErrors.hidingNames(() -> handlers.call(Caller.HOME, RetentionOperations.WHY, file))
         .keptUntilMillis()
         .filter(end -> end < link.terms().expiresMillis().orElse(Long.MAX_VALUE));
   }
@@ -123,14 +123,14 @@ final class LinkAccess implements PublicLinks.OpenLink {
   @Override
   public void requireDownloadsLeft() {
     if (link.usedUp()) {
-      throw Refusals.usedUp();
+      throw LinkErrors.usedUp();
     }
   }
 
   @Override
   public Entry stat(String path) {
     ObjectRef ref = ref(path);
-    ObjectInfo info = Refusals.hidingNames(() -> files.stat(ref));
+    ObjectInfo info = LinkErrors.hidingNames(() -> files.stat(ref));
     audit("link-view", path);
     return new Entry(path, info.sizeBytes(), info.createdMillis());
   }
@@ -143,7 +143,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
           "preview: not available for a link with a download limit: download the file");
     }
     ObjectRef ref = ref(path);
-    ObjectInfo info = Refusals.hidingNames(() -> files.stat(ref));
+    ObjectInfo info = LinkErrors.hidingNames(() -> files.stat(ref));
     audit("link-view", path);
     return new PublicLinks.PreviewSource(
         info, (range, sink) -> write(out -> files.get(info.ref(), range, out), sink));
@@ -151,15 +151,15 @@ final class LinkAccess implements PublicLinks.OpenLink {
 
   private ObjectRef ref(String path) {
     if (link.uploads().isPresent() || (!target.folder() && !path.isEmpty())) {
-      throw Refusals.noFile();
+      throw LinkErrors.noFile();
     }
-    ObjectKey key = Refusals.hidingNames(() -> new ObjectKey(target.path() + path));
+    ObjectKey key = LinkErrors.hidingNames(() -> new ObjectKey(target.path() + path));
     return new ObjectRef(target.bucket(), key, target.version());
   }
 
   private String prefix(String path) {
     if (link.uploads().isPresent() || !target.folder() || !(path.isEmpty() || path.endsWith("/"))) {
-      throw Refusals.noFile();
+      throw LinkErrors.noFile();
     }
     return target.path() + path;
   }
@@ -170,7 +170,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
     int begin = target.path().length();
     var cursor = after.map(it -> new ListRequest.Cursor(target.path() + it, Optional.empty()));
     ListPage page =
-        Refusals.hidingNames(() ->
+        LinkErrors.hidingNames(() ->
             files.list(new ListRequest(target.bucket(), prefix, "/", false, cursor, PAGE_ENTRIES)));
     audit("link-view", path);
     return new Listing(
@@ -188,7 +188,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
     ObjectRef ref = ref(path);
     var whole = new AtomicBoolean();
     OpenObject object =
-        Refusals.hidingNames(() ->
+        LinkErrors.hidingNames(() ->
             reads.open(
                 ref,
                 version -> {
@@ -198,7 +198,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
                 }));
     if (link.usedUp() && !link.usage().admit(request(object), now()).resumed()) {
       object.close();
-      throw Refusals.usedUp();
+      throw LinkErrors.usedUp();
     }
     return new Download(object, path, whole.get());
   }
@@ -206,12 +206,12 @@ final class LinkAccess implements PublicLinks.OpenLink {
   @Override
   public LinkPlan plan(String path, String name, long from) {
     ObjectRef ref = ref(path);
-    ObjectInfo info = Refusals.hidingNames(() -> files.stat(ref));
+    ObjectInfo info = LinkErrors.hidingNames(() -> files.stat(ref));
     LinkPlan relayed = LinkPlan.relayed(name, info.sizeBytes(), info.etag());
     LinkPlan plan =
         link.terms().limit().isPresent() // Storage nodes don't count downloads.
             ? relayed
-            : Refusals.hidingNames(() -> reads.plan(info, name, from));
+            : LinkErrors.hidingNames(() -> reads.plan(info, name, from));
     if (!plan.chunks().isEmpty() && !mayHaveTokens()) {
       plan = relayed;
     }
@@ -225,7 +225,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
   private boolean mayHaveTokens() {
     return link.role().isEmpty()
         && !link.expired(now() + Grants.VISITOR_LIFETIME.toMillis())
-        && Refusals.hidingNames(() ->
+        && LinkErrors.hidingNames(() ->
             links
                 .find(id)
                 .filter(row ->
@@ -235,22 +235,22 @@ final class LinkAccess implements PublicLinks.OpenLink {
                 .isPresent());
   }
 
-  private Usage.Request request(OpenObject object) {
+  private LinkUsage.Request request(OpenObject object) {
     ObjectInfo version = object.info();
-    return new Usage.Request(
+    return new LinkUsage.Request(
         visitor.address(), version.id().toString(), version.sizeBytes(), object.part());
   }
 
   @Override
   public void zip(String path, Consumer<Consumer<OutputStream>> sender) {
-    KeyScope folder = Refusals.hidingNames(() -> new KeyScope(target.bucket(), prefix(path)));
+    KeyScope folder = LinkErrors.hidingNames(() -> new KeyScope(target.bucket(), prefix(path)));
     zip(List.of(new FolderZip.Part("", folder, Optional.empty())), sender);
   }
 
   /// Sends an archive as one download.
   void zip(List<FolderZip.Part> parts, Consumer<Consumer<OutputStream>> sender) {
     requireDownloadsLeft();
-    try (FolderZip zip = Refusals.hidingNames(() -> FolderZip.of(files, parts))) {
+    try (FolderZip zip = LinkErrors.hidingNames(() -> FolderZip.of(files, parts))) {
       sender.accept(sink -> {
         var _ = admit(LinkAccess::unresumable);
         parts.forEach(part -> audit("link-download", part.scope()));
@@ -270,23 +270,23 @@ final class LinkAccess implements PublicLinks.OpenLink {
 
   /// Returns whether the link's creator may still share its file, and the file isn't deleted.
   boolean works() {
-    return Refusals.hidingNames(() -> links.permitted(link) && !links.isDeleted(link));
+    return LinkErrors.hidingNames(() -> links.permitted(link) && !links.isDeleted(link));
   }
 
-  private static Admission unresumable(Usage usage) {
+  private static Admission unresumable(LinkUsage usage) {
     return new Admission(usage.plusOne(), 0, false);
   }
 
   /// Counts a request in the link's record. The update is conditional, so the download limit holds
   /// even if several gateways count concurrently.
-  private Admission admit(Function<Usage, Admission> charge) {
+  private Admission admit(Function<LinkUsage, Admission> charge) {
     return links.update(
         id,
         () -> {
-          Row<StoredLink> row = links.find(id).orElseThrow(Refusals::unknown);
+          Row<StoredLink> row = links.find(id).orElseThrow(LinkErrors::unknown);
           Admission admission = charge.apply(row.value().usage());
           if (!admission.resumed() && row.value().usedUp()) {
-            throw Refusals.usedUp();
+            throw LinkErrors.usedUp();
           }
           try {
             links.store(row, admission.usage());
@@ -300,15 +300,15 @@ final class LinkAccess implements PublicLinks.OpenLink {
         });
   }
 
-  private void settle(long number, long unsentBytes) {
+  private void refundUnsentBytes(long number, long unsentBytes) {
     try {
       var _ =
           links.update(
               id,
               () -> {
                 Optional<Row<StoredLink>> row = links.find(id);
-                row.ifPresent(
-                    it -> links.store(it, it.value().usage().settle(number, unsentBytes, now())));
+                row.ifPresent(it ->
+                    links.store(it, it.value().usage().afterRequest(number, unsentBytes, now())));
                 return row;
               });
     } catch (MillraceException e) {
@@ -318,7 +318,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
 
   private static void write(Consumer<OutputStream> writer, OutputStream sink) {
     var _ =
-        Refusals.hidingNames(() -> {
+        LinkErrors.hidingNames(() -> {
           writer.accept(sink);
           return sink;
         });
@@ -361,16 +361,16 @@ final class LinkAccess implements PublicLinks.OpenLink {
       try {
         write(object::writeTo, counted);
       } catch (RuntimeException e) {
-        settle(admission.number(), Math.max(1, part().length() - counted.bytes));
+        refundUnsentBytes(admission.number(), Math.max(1, part().length() - counted.bytes));
         throw e;
       }
-      settle(admission.number(), 0);
+      refundUnsentBytes(admission.number(), 0);
     }
 
     private void begin(boolean resumed) {
       audit(resumed ? "link-resume" : "link-download", path);
       if (!resumed && !whole) {
-        requests.accept(info());
+        partialDownloadCounter.accept(info());
       }
     }
 

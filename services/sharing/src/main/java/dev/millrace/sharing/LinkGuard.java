@@ -10,7 +10,7 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Row;
 import dev.millrace.rights.accounts.DenyCheck;
-import dev.millrace.rights.accounts.Throttle;
+import dev.millrace.rights.accounts.PasswordThrottle;
 import dev.millrace.sharing.StoredLink.BundleRole;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 /// Decides who may use a link. Nothing is cached, so a change takes effect at once. Thread-safe.
 public final class LinkGuard implements PublicLinks {
   private final Links links;
-  private final Throttle throttle;
+  private final PasswordThrottle throttle;
   private final SharedReads reads;
   private final DenyCheck denials;
   private final Handlers handlers;
@@ -29,7 +29,7 @@ public final class LinkGuard implements PublicLinks {
   ///   whole downloads itself
   public LinkGuard(
       Links links,
-      Throttle throttle,
+      PasswordThrottle throttle,
       Consumer<ObjectInfo> requests,
       SharedReads reads,
       DenyCheck denials,
@@ -44,15 +44,15 @@ public final class LinkGuard implements PublicLinks {
 
   @Override
   public OpenLink open(String text, Visitor visitor) {
-    var token = new Token(text);
+    var token = new LinkToken(text);
     Row<StoredLink> row =
-        Refusals.hidingNames(() ->
+        LinkErrors.hidingNames(() ->
                 links.find(token.id()).filter(it -> token.hasHash(it.value().secret().hash())))
             .filter(it -> it.value().recipient().isEmpty())
-            .orElseThrow(Refusals::unknown);
+            .orElseThrow(LinkErrors::unknown);
     StoredLink link = row.value();
     long now = links.parts().clock().currentMillis();
-    Optional<MillraceException> refusal = Refusals.hidingNames(() -> refusal(link, visitor, now));
+    Optional<MillraceException> refusal = LinkErrors.hidingNames(() -> refusal(link, visitor, now));
     if (refusal.isPresent()) {
       links
           .parts()
@@ -70,7 +70,7 @@ public final class LinkGuard implements PublicLinks {
     }
     String pass = hash.map(it -> token.pass(it, now)).orElse("");
     List<LinkAccess> members =
-        Refusals.hidingNames(() ->
+        LinkErrors.hidingNames(() ->
             links
                 .members(link)
                 .map(it ->
@@ -96,22 +96,22 @@ public final class LinkGuard implements PublicLinks {
                 it.value().isFor(caller)
                     && links.permitted(it.value())
                     && !links.isDeleted(it.value()))
-            .orElseThrow(Refusals::unknown);
+            .orElseThrow(LinkErrors::unknown);
     denials.require(caller, S3Action.GET_OBJECT, row.value().target().scope(), "shared file");
     return new LinkAccess(links, row, caller, "", requests, reads, handlers);
   }
 
   private Optional<MillraceException> refusal(StoredLink link, Visitor visitor, long now) {
     if (!links.permitted(link)) {
-      return Optional.of(Refusals.unknown());
+      return Optional.of(LinkErrors.unknown());
     }
     if (link.expired(now)) {
-      return Optional.of(Refusals.expired());
+      return Optional.of(LinkErrors.expired());
     }
     if (link.usedUp() && !link.usage().mayResume(visitor.address(), now)) {
-      return Optional.of(link.uploads().isPresent() ? Refusals.full() : Refusals.usedUp());
+      return Optional.of(link.uploads().isPresent() ? LinkErrors.full() : LinkErrors.usedUp());
     }
-    return links.isDeleted(link) ? Optional.of(Refusals.noFile()) : Optional.empty();
+    return links.isDeleted(link) ? Optional.of(LinkErrors.noFile()) : Optional.empty();
   }
 
   private void checkPassword(Row<StoredLink> row, Visitor visitor) {

@@ -9,7 +9,7 @@ import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.records.move.Move;
 import dev.millrace.records.move.MoveParticipant;
@@ -36,7 +36,7 @@ public final class LinkMoves implements MoveParticipant {
   private final Links links;
   private final FileLinks fileLinks;
   private final Records records;
-  private final Versions versions;
+  private final UncheckedVersionLookup versions;
   private final Audit audit;
 
   public LinkMoves(Links links) {
@@ -44,7 +44,7 @@ public final class LinkMoves implements MoveParticipant {
     this.links = links;
     this.fileLinks = new FileLinks(catalog);
     this.records = new Records(catalog);
-    this.versions = new Versions(catalog);
+    this.versions = new UncheckedVersionLookup(catalog);
     this.audit = links.parts().audit();
   }
 

@@ -27,27 +27,27 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListRequest;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
+import dev.millrace.records.ContendedUpdates;
 import dev.millrace.records.Exports;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.Updates;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.rights.accounts.Passwords;
-import dev.millrace.rights.accounts.RightCheck;
+import dev.millrace.rights.accounts.PermissionCheck;
 import dev.millrace.sharing.StoredLink.BundleRole;
 import dev.millrace.sharing.StoredLink.OfUser;
 import dev.millrace.sharing.StoredLink.Target;
 import dev.millrace.sharing.StoredLink.Terms;
 import dev.millrace.wire.FeatureFormat;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,7 +75,7 @@ public final class Links {
       Catalog catalog,
       Files files,
       Supplier<Jobs> jobs,
-      RightCheck rights,
+      PermissionCheck rights,
       Function<String, Optional<Caller>> callers,
       Audit audit,
       Passwords passwords,
@@ -87,7 +87,7 @@ public final class Links {
   private final Records records;
   private final FileLinks fileLinks;
   private final SecureRandom random;
-  private final Updates updates = new Updates();
+  private final ContendedUpdates updates = new ContendedUpdates();
 
   public Links(Parts parts, SecureRandom random) {
     this.parts = parts;
@@ -144,12 +144,12 @@ public final class Links {
     return updates.run(id, step);
   }
 
-  void store(Row<StoredLink> read, Usage usage) {
+  void store(Row<StoredLink> read, LinkUsage usage) {
     records.change(KIND.replace(read, read.value().with(usage)));
   }
 
   /// Fails with UNSUPPORTED in a cluster whose upgrade is not finished.
-  void store(Row<StoredLink> read, Arrivals arrivals) {
+  void store(Row<StoredLink> read, UploadVisitors arrivals) {
     records.requireFormat(FeatureFormat.RELEASE_05);
     records.change(KIND.replace(read, read.value().with(arrivals)));
   }
@@ -278,7 +278,7 @@ public final class Links {
             expiry(request.lifeMillis().orElse(LinkOperations.USUAL_LIFE_MILLIS), now),
             request.limit().flatMap(Links::limit),
             request.password().flatMap(this::hash));
-    Token token = Token.random(random);
+    LinkToken token = LinkToken.random(random);
     var secret = new StoredLink.Secret(token.hash(), token.wrap(parts.keys()));
     var link =
         new StoredLink(
@@ -288,7 +288,7 @@ public final class Links {
             target,
             now,
             terms,
-            Usage.NONE,
+            LinkUsage.NONE,
             recipient,
             uploads,
             Optional.empty(),
@@ -355,7 +355,7 @@ public final class Links {
             .list(ListRequest.all(bucket, target.path()).limitedTo(1))
             .entries()
             .isEmpty()) {
-      throw Missing.prefix(Text.printable(bucket + "/" + target.path()), bucket);
+      throw NotFoundErrors.prefix(Text.printable(bucket + "/" + target.path()), bucket);
     }
   }
 
@@ -485,7 +485,7 @@ public final class Links {
             .map(it -> it.value().target())
             .map(it -> new LinkOperations.Item(it.bucket(), it.path(), it.version()))
             .toList(),
-        link.arrivals().map(Arrivals::senders).orElse(List.of()),
+        link.arrivals().map(UploadVisitors::senders).orElse(List.of()),
         items.stream().map(Row::key).toList());
   }
 
@@ -493,7 +493,7 @@ public final class Links {
   /// the key ring. The link itself still works.
   private Optional<String> url(StoredLink link) {
     return Failures.emptyOn(
-            ErrorCode.KEY_MISSING, () -> Token.unwrap(link.secret().wrapped(), parts.keys()))
+            ErrorCode.KEY_MISSING, () -> LinkToken.unwrap(link.secret().wrapped(), parts.keys()))
         .map(token -> parts.publicUrl().get() + PublicLinks.PATH + token.reveal());
   }
 

@@ -31,11 +31,11 @@ record StoredLink(
     Target target,
     long createdMillis,
     Terms terms,
-    Usage usage,
+    LinkUsage usage,
     Optional<Recipient> recipient,
     Optional<Allowance> uploads,
     Optional<BundleRole> role,
-    Optional<Arrivals> arrivals,
+    Optional<UploadVisitors> arrivals,
     Optional<Long> refusedMillis) {
   static final Kind<StoredLink> KIND = new Kind<>("link", StoredLink.class, Kind.Access.GRANTS);
 
@@ -64,10 +64,10 @@ record StoredLink(
     }
   }
 
-  record Secret(String hash, Token.Wrapped wrapped) {
+  record Secret(String hash, LinkToken.Wrapped wrapped) {
     /// Returns the id of the link that this secret opens.
     String id() {
-      return Token.idOf(hash);
+      return LinkToken.idOf(hash);
     }
   }
 
@@ -166,7 +166,7 @@ record StoredLink(
     return edit(it -> it.role = Optional.of(other));
   }
 
-  StoredLink with(Arrivals other) {
+  StoredLink with(UploadVisitors other) {
     return edit(it -> it.arrivals = Optional.of(other));
   }
 
@@ -174,7 +174,7 @@ record StoredLink(
     return edit(it -> it.terms = other);
   }
 
-  StoredLink with(Usage other) {
+  StoredLink with(LinkUsage other) {
     return edit(it -> it.usage = other);
   }
 
@@ -216,10 +216,10 @@ record StoredLink(
   private final class Builder {
     Target target = target();
     Terms terms = terms();
-    Usage usage = usage();
+    LinkUsage usage = usage();
     Optional<Allowance> uploads = uploads();
     Optional<BundleRole> role = role();
-    Optional<Arrivals> arrivals = arrivals();
+    Optional<UploadVisitors> arrivals = arrivals();
     Optional<Long> refusedMillis = refusedMillis();
   }
 }

@@ -22,7 +22,7 @@ import dev.millrace.model.quota.StorageUse;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.wire.FeatureFormat;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
@@ -77,7 +77,7 @@ record UploadLink(
 
   /// Lowers the limits of a link to what the quotas still allow.
   static Allowance withinQuota(Catalog catalog, StoredLink.Target target, Allowance own) {
-    StorageUse room = QuotaCheck.room(catalog, target.bucket());
+    StorageUse room = QuotaCheck.remainingQuota(catalog, target.bucket());
     return new Allowance(
         own.files() + Math.min(own.mostFiles() - own.files(), room.files()),
         own.bytes() + Math.min(own.mostBytes() - own.bytes(), room.bytes()),
@@ -87,7 +87,7 @@ record UploadLink(
 
   @Override
   public Allowance allowance() {
-    return Refusals.hidingNames(() -> withinQuota(links.parts().catalog(), target, granted));
+    return LinkErrors.hidingNames(() -> withinQuota(links.parts().catalog(), target, granted));
   }
 
   @Override
@@ -107,7 +107,7 @@ record UploadLink(
   private static void requireRoom(Allowance own, int files, long bytes) {
     long leftBytes = own.mostBytes() - own.bytes();
     if (own.files() + files > own.mostFiles()) {
-      throw Refusals.full();
+      throw LinkErrors.full();
     }
     if (bytes > leftBytes) {
       throw new MillraceException(
@@ -121,11 +121,11 @@ record UploadLink(
     var records = new Records(links.parts().catalog());
     long now = links.parts().clock().currentMillis();
     var _ =
-        Refusals.hidingNames(() ->
+        LinkErrors.hidingNames(() ->
             links.update(
                 id,
                 () -> {
-                  Row<StoredLink> row = links.find(id).orElseThrow(Refusals::unknown);
+                  Row<StoredLink> row = links.find(id).orElseThrow(LinkErrors::unknown);
                   if (Math.abs(now - row.value().refusedMillis().orElse(0L))
                           >= REFUSALS_APART.toMillis()
                       && records.inForce(FeatureFormat.RELEASE_05)) {
@@ -146,7 +146,7 @@ record UploadLink(
     check(folder, name, sender);
     requireRoom(sizeBytes);
     ObjectKey key =
-        Refusals.hidingNames(() -> unusedKey(ownFolder(folder, sender + "\0" + batch) + name));
+        LinkErrors.hidingNames(() -> unusedKey(ownFolder(folder, sender + "\0" + batch) + name));
     var put =
         new Files.PutRequest(
             target.bucket(),
@@ -157,15 +157,15 @@ record UploadLink(
             Optional.empty(),
             _ -> {});
     var end = new EndOfBody(this);
-    StoredLink link = Refusals.hidingNames(() -> charge(1, sizeBytes));
+    StoredLink link = LinkErrors.hidingNames(() -> charge(1, sizeBytes));
     try {
       var _ =
-          Refusals.hidingNames(
+          LinkErrors.hidingNames(
               () -> links.parts().files().put(put, new SequenceInputStream(body, end)));
     } catch (MillraceException e) {
       // A commit that got no response may still have been executed.
       if (!end.passed || !e.code().isOutage()) {
-        var _ = Refusals.hidingNames(() -> charge(-1, -sizeBytes));
+        var _ = LinkErrors.hidingNames(() -> charge(-1, -sizeBytes));
       }
       if (e.code() == ErrorCode.QUOTA_EXCEEDED) {
         noteRefusal();
@@ -213,13 +213,13 @@ record UploadLink(
       return "";
     }
     String top = folder.substring(0, folder.indexOf('/') + 1);
-    Arrivals claimed =
+    UploadVisitors claimed =
         remember(known -> known.withFolder(upload, firstOwnOrUnused(top, upload, known)));
     return firstOwnOrUnused(top, upload, claimed) + folder.substring(top.length());
   }
 
-  private String firstOwnOrUnused(String top, String upload, Arrivals known) {
-    var versions = new Versions(links.parts().catalog());
+  private String firstOwnOrUnused(String top, String upload, UploadVisitors known) {
+    var versions = new UncheckedVersionLookup(links.parts().catalog());
     for (int number = 1; ; number++) {
       String name = KeyPaths.numbered(top, number);
       var scope = new KeyScope(target.bucket(), target.path() + name);
@@ -231,13 +231,13 @@ record UploadLink(
     }
   }
 
-  private Arrivals remember(UnaryOperator<Arrivals> change) {
+  private UploadVisitors remember(UnaryOperator<UploadVisitors> change) {
     return links.update(
         id,
         () -> {
-          Row<StoredLink> row = links.find(id).orElseThrow(Refusals::unknown);
-          Arrivals before = row.value().arrivals().orElse(Arrivals.NONE);
-          Arrivals after = change.apply(before);
+          Row<StoredLink> row = links.find(id).orElseThrow(LinkErrors::unknown);
+          UploadVisitors before = row.value().arrivals().orElse(UploadVisitors.NONE);
+          UploadVisitors after = change.apply(before);
           if (!after.equals(before)) {
             links.store(row, after);
           }
@@ -262,7 +262,7 @@ record UploadLink(
     return links.update(
         id,
         () -> {
-          Row<StoredLink> row = links.find(id).orElseThrow(Refusals::unknown);
+          Row<StoredLink> row = links.find(id).orElseThrow(LinkErrors::unknown);
           Allowance old = row.value().uploads().orElseThrow();
           requireRoom(old, files, bytes);
           links.store(
@@ -286,7 +286,7 @@ record UploadLink(
 
     @Override
     public int read() {
-      StoredLink link = upload.links.find(upload.id).orElseThrow(Refusals::unknown).value();
+      StoredLink link = upload.links.find(upload.id).orElseThrow(LinkErrors::unknown).value();
       if (!link.target().equals(upload.target) || !upload.links.permitted(link)) {
         throw new MillraceException(
             ErrorCode.LINK_ENDED, "link: it was changed during the upload: send the file again");

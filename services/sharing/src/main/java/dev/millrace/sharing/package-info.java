@@ -7,7 +7,7 @@
 /// links when their files are moved or deleted.
 ///
 /// A link works only while its creator still has the permissions that it grants. Errors shown to
-/// visitors go through `Refusals`, so that they reveal no names from the store.
+/// visitors go through `LinkErrors`, so that they reveal no names from the store.
 @NullMarked
 package dev.millrace.sharing;
 

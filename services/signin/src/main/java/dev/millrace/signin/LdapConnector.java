@@ -20,10 +20,10 @@ import javax.net.ssl.SSLSocketFactory;
 /// next time. Thread-safe.
 public final class LdapConnector {
   private static final int CONNECT_MILLIS = 5_000;
-  private static final int ANSWER_MILLIS = 10_000;
+  private static final int RESPONSE_MILLIS = 10_000;
 
   /// The result codes that indicate a server failure rather than a problem with the request.
-  private static final Set<ResultCode> NO_ANSWER =
+  private static final Set<ResultCode> NO_RESPONSE =
       Set.of(
           ResultCode.TIMEOUT,
           ResultCode.SERVER_DOWN,
@@ -74,7 +74,7 @@ public final class LdapConnector {
       } catch (LDAPException e) {
         if (connection != null) {
           connection.close();
-          if (!NO_ANSWER.contains(e.getResultCode())) {
+          if (!NO_RESPONSE.contains(e.getResultCode())) {
             throw e;
           }
         }
@@ -95,7 +95,7 @@ public final class LdapConnector {
   /// Reports a failed request on an established connection, so that an unresponsive server is tried
   /// last.
   void failed(LDAPConnection connection, LDAPException failure) {
-    if (NO_ANSWER.contains(failure.getResultCode())) {
+    if (NO_RESPONSE.contains(failure.getResultCode())) {
       tryLast(String.valueOf(connection.getConnectionName()));
     }
   }
@@ -114,13 +114,13 @@ public final class LdapConnector {
     String host = url.host();
     var options = new LDAPConnectionOptions();
     options.setConnectTimeoutMillis(CONNECT_MILLIS);
-    options.setResponseTimeoutMillis(ANSWER_MILLIS);
+    options.setResponseTimeoutMillis(RESPONSE_MILLIS);
     options.setUseSynchronousMode(true);
     // By default, the library accepts a certificate for any host.
     options.setSSLSocketVerifier(new HostNameSSLSocketVerifier(true));
     if (url.secure()) {
       return new LDAPConnection(
-          new TimedSockets(sockets(), ANSWER_MILLIS), options, host, url.port());
+          new TimedSockets(sockets(), RESPONSE_MILLIS), options, host, url.port());
     }
     var connection = new LDAPConnection(options, host, url.port());
     String startTls = settings.text(SignInKey.LDAP_START_TLS);

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 final class OpenIdCalls {
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
-  private static final int ANSWER_BYTES = (int) ByteUnits.MIB;
+  private static final int RESPONSE_BYTES = (int) ByteUnits.MIB;
 
   /// A JSON object from the provider.
   record Fields(Map<String, Object> values) {
@@ -73,13 +73,13 @@ final class OpenIdCalls {
   }
 
   /// The provider's response to a posted form.
-  record Answer(int status, Fields fields) {
+  record Response(int status, Fields fields) {
     String error() {
       return fields.text("error");
     }
 
     /// Whether two errors are equal, apart from the times and ids in their descriptions.
-    boolean isSameError(Answer other) {
+    boolean isSameError(Response other) {
       return status == other.status
           && error().equals(other.error())
           && words().equals(other.words());
@@ -119,7 +119,7 @@ final class OpenIdCalls {
 
   /// Posts a form. An OAuth error, which has an `error` field and a status below 500, is returned
   /// rather than thrown.
-  Answer post(String url, Map<String, String> headers, Map<String, String> fields) {
+  Response post(String url, Map<String, String> headers, Map<String, String> fields) {
     Map<String, String> all = new HashMap<>(headers);
     all.put("Content-Type", "application/x-www-form-urlencoded");
     return send(
@@ -127,7 +127,7 @@ final class OpenIdCalls {
             "POST", URI.create(url), all, Optional.of(Bytes.copyOf(form(fields).getBytes(UTF_8)))));
   }
 
-  private Answer send(ExternalHttpClient.Request request) {
+  private Response send(ExternalHttpClient.Request request) {
     var client =
         new ExternalHttpClient(
             ProxyChoice.forRequests(
@@ -137,13 +137,13 @@ final class OpenIdCalls {
     try {
       ExternalHttpClient.Reply reply = client.send(request, IDLE_TIMEOUT);
       try (InputStream body = reply.body()) {
-        return parse(body.readNBytes(ANSWER_BYTES))
+        return parse(body.readNBytes(RESPONSE_BYTES))
             .filter(fields ->
                 reply.success()
                     || (request.body().isPresent()
                         && reply.status() < 500
                         && !fields.text("error").isEmpty()))
-            .map(fields -> new Answer(reply.status(), fields))
+            .map(fields -> new Response(reply.status(), fields))
             .orElseThrow(() ->
                 ProviderFailures.of(
                     what,

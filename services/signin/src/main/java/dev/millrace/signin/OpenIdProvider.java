@@ -7,8 +7,8 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.Sha256;
-import dev.millrace.signin.OpenIdCalls.Answer;
 import dev.millrace.signin.OpenIdCalls.Fields;
+import dev.millrace.signin.OpenIdCalls.Response;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -137,27 +137,27 @@ public final class OpenIdProvider {
   /// See `docs/design/access.md`.
   private void proveClient(String redirectUri) {
     Map<String, String> form = codeForm(MADE_UP, redirectUri, MADE_UP);
-    Answer answer = post(TOKEN_ENDPOINT, form);
+    Response response = post(TOKEN_ENDPOINT, form);
     boolean proved =
-        answer.error().equals(INVALID_GRANT)
-            || (mayRefuseGrant(answer)
-                && (differs(answer, post(TOKEN_ENDPOINT, refreshForm(MADE_UP)))
+        response.error().equals(INVALID_GRANT)
+            || (mayRefuseGrant(response)
+                && (differs(response, post(TOKEN_ENDPOINT, refreshForm(MADE_UP)))
                     || (settings.has(SignInKey.OIDC_CLIENT_SECRET)
-                        && differs(answer, post(TOKEN_ENDPOINT, form, MADE_UP)))));
+                        && differs(response, post(TOKEN_ENDPOINT, form, MADE_UP)))));
     if (!proved) {
       throw clientRefused(
-          answer.fields(),
+          response.fields(),
           "that " + Text.printable(redirectUri) + " is a redirect URI of the client");
     }
   }
 
-  private static boolean mayRefuseGrant(Answer answer) {
-    return answer.status() == 400 && !NOT_ABOUT_GRANT.contains(answer.error());
+  private static boolean mayRefuseGrant(Response response) {
+    return response.status() == 400 && !NOT_ABOUT_GRANT.contains(response.error());
   }
 
   /// Whether a control request got a different error. A rate-limit response proves nothing.
-  private static boolean differs(Answer answer, Answer control) {
-    return control.status() != 429 && !answer.isSameError(control);
+  private static boolean differs(Response response, Response control) {
+    return control.status() != 429 && !response.isSameError(control);
   }
 
   /// Returns the URL that the browser visits to sign in.
@@ -200,22 +200,22 @@ public final class OpenIdProvider {
           ErrorCode.UNAUTHENTICATED,
           "sign-in: it was started in another window, or too long ago: sign in again");
     }
-    Fields answer = post(TOKEN_ENDPOINT, codeForm(code, redirectUri, seed)).fields();
-    if (List.of("not_allowed", "invalid_scope").contains(answer.text("error"))) {
+    Fields response = post(TOKEN_ENDPOINT, codeForm(code, redirectUri, seed)).fields();
+    if (List.of("not_allowed", "invalid_scope").contains(response.text("error"))) {
       throw new MillraceException(
           ErrorCode.UNSUPPORTED,
           "sign-in: the provider refuses a scope (%s): ask an administrator to check oidc.scopes"
-              .formatted(reason(answer)));
+              .formatted(reason(response)));
     }
-    Fields claims = idToken(granted(answer));
+    Fields claims = idToken(granted(response));
     if (!claims.text("nonce").equals(digest("nonce " + seed))) {
       throw WebTokens.refusal("it belongs to another sign-in");
     }
     // A token that expires with the provider's session would be rejected after every working day.
     boolean endsWithSession =
-        answer.number("refresh_expires_in", 0) > 0 && !answer.text("scope").contains(OFFLINE);
-    var person = person(withUserInfo(claims, answer));
-    var refreshToken = refreshTokenOf(answer);
+        response.number("refresh_expires_in", 0) > 0 && !response.text("scope").contains(OFFLINE);
+    var person = person(withUserInfo(claims, response));
+    var refreshToken = refreshTokenOf(response);
     boolean lasting =
         refreshToken.isPresent() && !endsWithSession && (listsOfflineAccess() || isGoogle());
     return new Grant(person, lasting ? refreshToken : Optional.empty());
@@ -226,34 +226,34 @@ public final class OpenIdProvider {
   /// @param redirectUri as for [#check]
   /// @param rotated receives the replacement token, before anything else can fail
   public RefreshResult refresh(String token, String redirectUri, Consumer<String> rotated) {
-    Answer reply = post(TOKEN_ENDPOINT, refreshForm(token));
+    Response reply = post(TOKEN_ENDPOINT, refreshForm(token));
     if (List.of(INVALID_GRANT, "interaction_required").contains(reply.error())
         || (mayRefuseGrant(reply) && isAboutToken(reply, token))) {
       proveClient(redirectUri);
       return new RefreshResult(true, Optional.empty());
     }
-    Fields answer = reply.fields();
-    if (answer.text("access_token").isEmpty()) {
-      throw clientRefused(answer, "that the client may use refresh tokens");
+    Fields response = reply.fields();
+    if (response.text("access_token").isEmpty()) {
+      throw clientRefused(response, "that the client may use refresh tokens");
     }
-    refreshTokenOf(answer).filter(next -> !next.equals(token)).ifPresent(rotated);
+    refreshTokenOf(response).filter(next -> !next.equals(token)).ifPresent(rotated);
     return new RefreshResult(
         false,
-        Optional.of(answer)
+        Optional.of(response)
             .filter(it -> it.has("id_token"))
             .map(it -> person(withUserInfo(idToken(it), it))));
   }
 
   /// Tells whether an ambiguous error is about the token, and not about a wrong or missing secret.
   /// A made-up code can't show that at a provider that checks the code before the client.
-  private boolean isAboutToken(Answer reply, String token) {
+  private boolean isAboutToken(Response reply, String token) {
     return settings.has(SignInKey.OIDC_CLIENT_SECRET)
         ? differs(reply, post(TOKEN_ENDPOINT, refreshForm(token), MADE_UP))
         : reply.error().equals(post(TOKEN_ENDPOINT, refreshForm(MADE_UP)).error());
   }
 
-  private static Optional<String> refreshTokenOf(Fields answer) {
-    return Optional.of(answer.text("refresh_token"))
+  private static Optional<String> refreshTokenOf(Fields response) {
+    return Optional.of(response.text("refresh_token"))
         .filter(it -> !it.isEmpty() && it.length() <= REFRESH_TOKEN_CHARS);
   }
 
@@ -263,18 +263,19 @@ public final class OpenIdProvider {
           ErrorCode.UNAUTHENTICATED,
           "sign-in: the provider doesn't support the device flow: create a token in the console, under My account");
     }
-    Fields answer = granted(post(DEVICE_ENDPOINT, request(seed)).fields());
-    String url = answer.first("verification_uri_complete", "verification_uri", "verification_url");
+    Fields response = granted(post(DEVICE_ENDPOINT, request(seed)).fields());
+    String url =
+        response.first("verification_uri_complete", "verification_uri", "verification_url");
     return new DeviceCode(
-        answer.text("device_code"),
-        answer.text("user_code"),
+        response.text("device_code"),
+        response.text("user_code"),
         url,
-        answer.number("interval", 5),
-        answer.number("expires_in", 600));
+        response.number("interval", 5),
+        response.number("expires_in", 600));
   }
 
   public Poll pollDevice(String deviceCode, String seed) {
-    Fields answer =
+    Fields response =
         post(
                 TOKEN_ENDPOINT,
                 Map.of(
@@ -285,11 +286,11 @@ public final class OpenIdProvider {
                     "code_verifier",
                     verifier(seed)))
             .fields();
-    return switch (answer.text("error")) {
+    return switch (response.text("error")) {
       case "authorization_pending" -> new Poll(Optional.empty(), false);
       case "slow_down" -> new Poll(Optional.empty(), true);
       default ->
-          new Poll(Optional.of(person(withUserInfo(idToken(granted(answer)), answer))), false);
+          new Poll(Optional.of(person(withUserInfo(idToken(granted(response)), response))), false);
     };
   }
 
@@ -328,11 +329,11 @@ public final class OpenIdProvider {
   }
 
   /// Sends a form as this client.
-  private Answer post(String endpoint, Map<String, String> fields) {
+  private Response post(String endpoint, Map<String, String> fields) {
     return post(endpoint, fields, settings.text(SignInKey.OIDC_CLIENT_SECRET));
   }
 
-  private Answer post(String endpoint, Map<String, String> fields, String secret) {
+  private Response post(String endpoint, Map<String, String> fields, String secret) {
     Map<String, String> form = new HashMap<>(fields);
     form.put("client_id", clientId);
     Map<String, String> headers = new HashMap<>();
@@ -355,33 +356,33 @@ public final class OpenIdProvider {
     return calls.post(endpoint(endpoint), headers, form);
   }
 
-  private MillraceException clientRefused(Fields answer, String alsoCheck) {
+  private MillraceException clientRefused(Fields response, String alsoCheck) {
     return ProviderFailures.of(
         "client '" + Text.printable(clientId) + "'",
-        answer.has("error")
-            ? "the provider refuses it (" + reason(answer) + ")"
+        response.has("error")
+            ? "the provider refuses it (" + reason(response) + ")"
             : "the provider didn't send a valid OpenID Connect response",
         "check oidc.client-id, oidc.client-secret, and " + alsoCheck);
   }
 
-  private Fields granted(Fields answer) {
-    if (List.of("invalid_client", "unauthorized_client").contains(answer.text("error"))) {
-      throw clientRefused(answer, "the flows that the client may use");
+  private Fields granted(Fields response) {
+    if (List.of("invalid_client", "unauthorized_client").contains(response.text("error"))) {
+      throw clientRefused(response, "the flows that the client may use");
     }
-    if (!answer.text("error").isEmpty()) {
+    if (!response.text("error").isEmpty()) {
       throw new MillraceException(
           ErrorCode.UNAUTHENTICATED,
-          "sign-in: the provider refused it (" + reason(answer) + "): sign in again");
+          "sign-in: the provider refused it (" + reason(response) + "): sign in again");
     }
-    return answer;
+    return response;
   }
 
-  private static String reason(Fields answer) {
-    return Text.printable(answer.first("error_description", "error"));
+  private static String reason(Fields response) {
+    return Text.printable(response.first("error_description", "error"));
   }
 
-  private Fields idToken(Fields answer) {
-    return verify(answer.text("id_token"), List.of(clientId));
+  private Fields idToken(Fields response) {
+    return verify(response.text("id_token"), List.of(clientId));
   }
 
   private Fields verify(String token, List<String> audiences) {
@@ -389,7 +390,7 @@ public final class OpenIdProvider {
   }
 
   /// Some providers keep names and groups out of the ID token.
-  private Fields withUserInfo(Fields claims, Fields answer) {
+  private Fields withUserInfo(Fields claims, Fields response) {
     if (!OpenIdPerson.isIncomplete(claims, settings)
         || metadata.get(METADATA_KEPT).text("userinfo_endpoint").isEmpty()) {
       return claims;
@@ -397,7 +398,7 @@ public final class OpenIdProvider {
     Fields info =
         calls.get(
             endpoint("userinfo_endpoint"),
-            Map.of("Authorization", "Bearer " + answer.text("access_token")));
+            Map.of("Authorization", "Bearer " + response.text("access_token")));
     if (!info.text("sub").equals(claims.text("sub"))) {
       throw WebTokens.refusal("the provider describes another person");
     }

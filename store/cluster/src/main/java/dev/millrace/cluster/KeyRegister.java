@@ -1,6 +1,6 @@
 package dev.millrace.cluster;
 
-import dev.millrace.wire.seal.KeyFingerprint;
+import dev.millrace.wire.crypto.KeyFingerprint;
 
 /// Reads and changes the catalog's record of which master key is in use. An instance is valid for
 /// one term. Thread-safe.

@@ -173,14 +173,14 @@ public final class OpenVolumes implements VolumeLeases {
     }
 
     private Volume make(Set<NodeId> avoid) {
-      List<Candidate> candidates = new ArrayList<>();
+      List<PlacementCandidate> candidates = new ArrayList<>();
       nodes.forEach((id, node) -> {
         long room =
             disks(node).stream()
                 .mapToLong(disk -> disk.freeBytes() - disk.headRoomBytes())
                 .max()
                 .orElse(0);
-        candidates.add(new Candidate(id, id.toString(), room));
+        candidates.add(new PlacementCandidate(id, id.toString(), room));
       });
       if (candidates.stream().allMatch(candidate -> candidate.roomBytes() == 0)) {
         refuseAbsentDisks();

@@ -31,7 +31,7 @@ public final class VolumePlacement {
   /// for its existing volumes.
   public static final long MIN_ROOM_BYTES = 64 * ByteUnits.MIB;
 
-  private record Draw<N>(N node, double logarithm) {}
+  private record WeightedDraw<N>(N node, double logarithm) {}
 
   private VolumePlacement() {}
 
@@ -39,9 +39,12 @@ public final class VolumePlacement {
   ///
   /// @throws MillraceException DISK_FULL if too few nodes have enough free space
   static List<NodeId> place(
-      List<Candidate> candidates, StoragePolicy policy, Set<NodeId> avoid, RandomGenerator random) {
+      List<PlacementCandidate> candidates,
+      StoragePolicy policy,
+      Set<NodeId> avoid,
+      RandomGenerator random) {
     int wanted = policy.members();
-    List<Candidate> draws = byRoom(candidates, Candidate::roomBytes, random);
+    List<PlacementCandidate> draws = byRoom(candidates, PlacementCandidate::roomBytes, random);
     if (draws.size() < wanted) {
       throw new MillraceException(
           ErrorCode.DISK_FULL,
@@ -57,32 +60,33 @@ public final class VolumePlacement {
               }
               + ": free space, add a disk or add a node");
     }
-    return inOrder(draws, avoid).stream().map(Candidate::node).limit(wanted).toList();
+    return inOrder(draws, avoid).stream().map(PlacementCandidate::node).limit(wanted).toList();
   }
 
   /// Returns the nodes that have enough free space, in a random order weighted by that space.
   public static <N> List<N> byRoom(
       List<N> nodes, ToLongFunction<N> roomBytes, RandomGenerator random) {
-    List<Draw<N>> draws = new ArrayList<>();
+    List<WeightedDraw<N>> draws = new ArrayList<>();
     for (N node : nodes) {
       // Draw for every node, so that one node's lack of space doesn't change the others' draws.
       double uniform = 1 - random.nextDouble();
       long room = roomBytes.applyAsLong(node);
       if (room >= MIN_ROOM_BYTES) {
-        draws.add(new Draw<>(node, Math.log(uniform) / room));
+        draws.add(new WeightedDraw<>(node, Math.log(uniform) / room));
       }
     }
     draws.sort(Comparator.comparingDouble(draw -> -draw.logarithm()));
-    return draws.stream().map(Draw::node).toList();
+    return draws.stream().map(WeightedDraw::node).toList();
   }
 
   /// Orders the candidates: the best of each domain, then the rest, and finally the nodes to avoid.
-  private static List<Candidate> inOrder(List<Candidate> draws, Set<NodeId> avoid) {
-    List<Candidate> first = new ArrayList<>();
-    List<Candidate> others = new ArrayList<>();
-    List<Candidate> last = new ArrayList<>();
+  private static List<PlacementCandidate> inOrder(
+      List<PlacementCandidate> draws, Set<NodeId> avoid) {
+    List<PlacementCandidate> first = new ArrayList<>();
+    List<PlacementCandidate> others = new ArrayList<>();
+    List<PlacementCandidate> last = new ArrayList<>();
     Set<String> domains = new HashSet<>();
-    for (Candidate candidate : draws) {
+    for (PlacementCandidate candidate : draws) {
       if (avoid.contains(candidate.node())) {
         last.add(candidate);
       } else {

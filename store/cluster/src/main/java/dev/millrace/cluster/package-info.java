@@ -1,7 +1,7 @@
 /// The decisions that the leader makes for the whole cluster, such as which nodes are members,
 /// where volumes are placed and what must be repaired.
 ///
-/// This package holds the interfaces that other modules use (`MemberRegistry`, `Copies`,
+/// This package holds the interfaces that other modules use (`MemberRegistry`, `RedundancyControl`,
 /// `Credentials` and `KeyRegister`), while the subpackages implement them. Start with
 /// `MemberRegistry` and the `member` package.
 ///

@@ -20,8 +20,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 final class VolumePlacementTest {
-  private static Candidate node(int number, String domain, long roomBytes) {
-    return new Candidate(new NodeId(new Id128(0, number)), domain, roomBytes);
+  private static PlacementCandidate node(int number, String domain, long roomBytes) {
+    return new PlacementCandidate(new NodeId(new Id128(0, number)), domain, roomBytes);
   }
 
   /// Over thousands of random clusters: enough members, all different, all with room, and as many
@@ -31,12 +31,12 @@ final class VolumePlacementTest {
     long seed = Seeds.seed("whatIsPromisedHoldsInEveryCluster");
     SplittableRandom random = new SplittableRandom(seed);
     for (int round = 0; round < Seeds.rounds(20_000); round++) {
-      Map<NodeId, Candidate> cluster = new HashMap<>();
+      Map<NodeId, PlacementCandidate> cluster = new HashMap<>();
       int count = random.nextInt(12);
       int domains = 1 + random.nextInt(5);
       for (int i = 0; i < count; i++) {
         long room = random.nextInt(3) == 0 ? 0 : random.nextLong(ByteUnits.TIB);
-        Candidate candidate = node(i, "d" + random.nextInt(domains), room);
+        PlacementCandidate candidate = node(i, "d" + random.nextInt(domains), room);
         cluster.put(candidate.node(), candidate);
       }
       StoragePolicy policy =
@@ -44,7 +44,7 @@ final class VolumePlacementTest {
               ? new StoragePolicy.Replicated(1 + random.nextInt(5))
               : new StoragePolicy.Erasure(1 + random.nextInt(4), 1 + random.nextInt(3));
       int wanted = policy.members();
-      List<Candidate> able =
+      List<PlacementCandidate> able =
           cluster.values().stream()
               .filter(c -> c.roomBytes() >= VolumePlacement.MIN_ROOM_BYTES)
               .toList();
@@ -68,7 +68,7 @@ final class VolumePlacementTest {
                 .orElseThrow()
                 .failureDomain());
       }
-      long possible = able.stream().map(Candidate::failureDomain).distinct().count();
+      long possible = able.stream().map(PlacementCandidate::failureDomain).distinct().count();
       assertThat(used)
           .as("seed %d round %d", seed, round)
           .hasSize((int) Math.min(possible, wanted));
@@ -77,7 +77,7 @@ final class VolumePlacementTest {
 
   @Test
   void nodesFillInProportionToTheirRoom() {
-    List<Candidate> cluster = new ArrayList<>();
+    List<PlacementCandidate> cluster = new ArrayList<>();
     for (int i = 1; i <= 4; i++) {
       cluster.add(node(i, "d" + i, i * ByteUnits.GIB));
     }
@@ -97,7 +97,7 @@ final class VolumePlacementTest {
 
   @Test
   void nodesToBeAvoidedAreTakenOnlyWhenThereAreTooFewOthers() {
-    List<Candidate> cluster =
+    List<PlacementCandidate> cluster =
         List.of(
             node(1, "a", ByteUnits.TIB), node(2, "b", ByteUnits.GIB), node(3, "b", ByteUnits.GIB));
     Set<NodeId> avoid = Set.of(new NodeId(new Id128(0, 1)));

@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Digests;
 import dev.millrace.base.Limits;
 import dev.millrace.base.Text;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.security.MessageDigest;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -96,7 +96,7 @@ final class AsyncMd5 {
       int inFrame = at % Limits.FRAME_BYTES;
       int length = Math.min(to - at, Limits.FRAME_BYTES - inFrame);
       digest.update(
-          buffer, at / Limits.FRAME_BYTES * SealedChunk.SEALED_FRAME_BYTES + inFrame, length);
+          buffer, at / Limits.FRAME_BYTES * EncryptedChunk.ENCRYPTED_FRAME_BYTES + inFrame, length);
       at += length;
     }
   }

@@ -3,7 +3,7 @@ package dev.millrace.content;
 import dev.millrace.base.Batcher;
 import dev.millrace.model.Volume;
 import dev.millrace.wire.ChunkBatch;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -16,7 +16,7 @@ final class ChunkBatcher {
     List<MemberFailure> put(Volume volume, ChunkBatch batch, long timeoutNanos);
   }
 
-  private record Put(SealedChunk chunk, long timeoutNanos) {}
+  private record Put(EncryptedChunk chunk, long timeoutNanos) {}
 
   private final Batcher<Volume, Put, List<MemberFailure>> batcher;
 
@@ -35,7 +35,7 @@ final class ChunkBatcher {
 
   /// Stores a chunk as part of a batch, and returns the members that failed. It is uninterruptible,
   /// because the batch is using the chunk's buffer.
-  List<MemberFailure> put(Volume volume, SealedChunk chunk, long timeoutNanos) {
+  List<MemberFailure> put(Volume volume, EncryptedChunk chunk, long timeoutNanos) {
     Future<List<MemberFailure>> outcome =
         batcher.add(volume, new Put(chunk, timeoutNanos), ChunkBatch.sizeBytes(chunk)).outcome();
     UninterruptibleWaits.forEnd(outcome)

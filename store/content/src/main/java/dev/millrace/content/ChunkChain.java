@@ -35,9 +35,9 @@ final class ChunkChain {
   /// successor.
   private static final int REVERSED_ONE_IN = 16;
 
-  private final Members members;
+  private final ReplicaWriter replicaWriter;
   private final StorageNodes nodes;
-  private final MemberTimes times;
+  private final MemberLatencies latencies;
   private final Volume volume;
   private final OutgoingChunk chunk;
   private final long timeoutNanos;
@@ -45,10 +45,10 @@ final class ChunkChain {
   private final Map<NodeId, Long> tookNanos = new ConcurrentHashMap<>();
   private volatile boolean failed;
 
-  ChunkChain(Members members, Volume volume, OutgoingChunk chunk, long timeoutNanos) {
-    this.members = members;
-    this.nodes = members.nodes();
-    this.times = members.times();
+  ChunkChain(ReplicaWriter replicaWriter, Volume volume, OutgoingChunk chunk, long timeoutNanos) {
+    this.replicaWriter = replicaWriter;
+    this.nodes = replicaWriter.nodes();
+    this.latencies = replicaWriter.latencies();
     this.volume = volume;
     this.chunk = chunk;
     this.timeoutNanos = timeoutNanos;
@@ -74,14 +74,14 @@ final class ChunkChain {
   private List<NodeId> order() {
     List<NodeId> ring = new ArrayList<>(volume.members());
     Collections.sort(ring);
-    int turn = members.nextTurn();
+    int turn = replicaWriter.nextTurn();
     if (turn % REVERSED_ONE_IN == REVERSED_ONE_IN - 1) {
       Collections.reverse(ring);
     }
     Collections.rotate(ring, turn);
     NodeId nearest = Collections.min(ring, Comparator.comparing(nodes::reach));
     Collections.rotate(ring, -ring.indexOf(nearest));
-    Set<NodeId> slow = times.slow(Clock.system().nanoTime());
+    Set<NodeId> slow = latencies.slow(Clock.system().nanoTime());
     record Rank(NodeId member, Reachability reach, boolean slow) {}
     return ring.stream()
         .map(member -> new Rank(member, nodes.reach(member), slow.contains(member)))
@@ -108,7 +108,7 @@ final class ChunkChain {
     long startNanos = Clock.system().nanoTime();
     tookNanos.clear();
     List<MemberFailure> failures =
-        members.toEach(
+        replicaWriter.toEach(
             due,
             at -> {
               NodeId member = due.get(at);
@@ -125,7 +125,7 @@ final class ChunkChain {
                 sources.get(at + 1).complete(source);
               }
             });
-    times.compare(
+    latencies.compare(
         Clock.system().nanoTime(),
         due.stream()
             .filter(tookNanos::containsKey)
@@ -139,7 +139,7 @@ final class ChunkChain {
       NodeId member, Optional<NodeId> source, CompletableFuture<Optional<NodeId>> nextSource) {
     OutgoingChunk.Part part = chunk.part(volume, volume.members().indexOf(member));
     part.awaitBeginning();
-    members.call(
+    replicaWriter.call(
         volume,
         member,
         timeoutNanos,
@@ -152,7 +152,7 @@ final class ChunkChain {
     if (outcome == Outcome.UNSUPPORTED) {
       nextSource.complete(source);
       part.lendWhole(whole ->
-          members.call(
+          replicaWriter.call(
               volume, member, timeoutNanos, (chunks, context) -> chunks.put(context, whole)));
     }
     return outcome;

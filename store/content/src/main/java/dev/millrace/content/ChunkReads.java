@@ -20,23 +20,24 @@ final class ChunkReads {
   private final VolumeRows rows;
   private final StorageNodes nodes;
   private final BufferPool pool;
-  private final ReadOrder order;
+  private final ReplicaSelector replicaSelector;
 
   ChunkReads(VolumeRows rows, StorageNodes nodes, BufferPool pool) {
-    this(rows, nodes, pool, new ReadOrder(nodes::reach));
+    this(rows, nodes, pool, new ReplicaSelector(nodes::reach));
   }
 
-  private ChunkReads(VolumeRows rows, StorageNodes nodes, BufferPool pool, ReadOrder order) {
+  private ChunkReads(
+      VolumeRows rows, StorageNodes nodes, BufferPool pool, ReplicaSelector replicaSelector) {
     this.rows = rows;
     this.nodes = nodes;
     this.pool = pool;
-    this.order = order;
+    this.replicaSelector = replicaSelector;
   }
 
   /// Returns an instance that looks up volumes in `other`. It shares its statistics about the nodes
   /// with this instance.
   ChunkReads with(VolumeRows other) {
-    return new ChunkReads(other, nodes, pool, order);
+    return new ChunkReads(other, nodes, pool, replicaSelector);
   }
 
   /// Whether a full copy of the chunk is believed to be on this process's own disks.
@@ -61,7 +62,7 @@ final class ChunkReads {
     /// Decrypts and verifies the frames.
     ///
     /// @throws MillraceException CORRUPT_DATA if they fail authentication
-    void take(byte[] sealed);
+    void take(byte[] encrypted);
   }
 
   /// A range of consecutive frames in a chunk.
@@ -72,23 +73,24 @@ final class ChunkReads {
   /// A read request: the frames to read, the buffer to read them into, and the consumer that
   /// decrypts them.
   @SuppressWarnings("ArrayRecordComponent") // bulk bytes, lent; never compared
-  record Wanted(Run run, byte[] sealed, FrameConsumer consumer, ReadTally tally) {}
+  record ReadRequest(Run run, byte[] encrypted, FrameConsumer consumer, ReadTally tally) {}
 
   /// Reads a run from one member after another until the consumer accepts it. If the consumer
   /// rejects one member's frames, it is called again with another member's.
   ///
   /// @throws MillraceException CORRUPT_DATA, listing each member's failure, if no member has a good
   ///   copy. UNAVAILABLE if a later attempt may succeed
-  void read(Wanted wanted) {
-    VolumeId volume = wanted.run().chunk().volume();
-    RetryPolicy retries = new RetryPolicy(wanted.run().frameCount() * Limits.FRAME_BYTES);
+  void read(ReadRequest request) {
+    VolumeId volume = request.run().chunk().volume();
+    RetryPolicy retries = new RetryPolicy(request.run().frameCount() * Limits.FRAME_BYTES);
     for (boolean first = true; ; first = false) {
-      HedgedRead read = new HedgedRead(nodes, order, pool, wanted, retries.timeoutNanos());
-      Optional<NodeId> cache = rows.cached(wanted.run());
-      if (cache.isPresent() && !isHere(wanted.run().chunk())) {
+      HedgedRead read =
+          new HedgedRead(nodes, replicaSelector, pool, request, retries.timeoutNanos());
+      Optional<NodeId> cache = rows.cached(request.run());
+      if (cache.isPresent() && !isHere(request.run().chunk())) {
         read.prefer(cache.get());
       }
-      StripeRead stripe = new StripeRead(nodes, order, wanted, retries.timeoutNanos());
+      StripeRead stripe = new StripeRead(nodes, replicaSelector, request, retries.timeoutNanos());
       Volume row = rows.volume(volume);
       if (row.striped() ? stripe.from(row) : read.from(row)) {
         return;
@@ -111,7 +113,7 @@ final class ChunkReads {
       if (!hope || pause.isEmpty()) {
         throw row.striped()
             ? stripe.failure(row)
-            : noCopy(wanted.run(), failures.stream().map(MemberFailure::reason).toList());
+            : noCopy(request.run(), failures.stream().map(MemberFailure::reason).toList());
       }
       Waits.pause("read", pause.get());
     }

@@ -15,8 +15,8 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.VolumeId;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
@@ -250,7 +250,7 @@ public final class ChunkRewriter {
         .read(0, bytes, 0, bytes.length);
     ContentWriter writer =
         content.write(
-            new WriteOrder(
+            new VersionWriteSpec(
                 version.bucket(),
                 version.key(),
                 version.id(),

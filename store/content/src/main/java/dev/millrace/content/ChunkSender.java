@@ -6,9 +6,9 @@ import dev.millrace.base.Waits;
 import dev.millrace.model.ChunkPosition;
 import dev.millrace.model.Extent;
 import dev.millrace.model.NodeId;
-import dev.millrace.wire.SealedChunk;
-import dev.millrace.wire.seal.ChunkCipher;
-import dev.millrace.wire.seal.DataKey;
+import dev.millrace.wire.EncryptedChunk;
+import dev.millrace.wire.crypto.ChunkCipher;
+import dev.millrace.wire.crypto.DataKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,18 +21,18 @@ import org.slf4j.LoggerFactory;
 final class ChunkSender {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkSender.class);
 
-  private final ChunkPlaces places;
-  private final Members members;
+  private final ChunkAllocator allocator;
+  private final ReplicaWriter replicaWriter;
 
-  ChunkSender(ChunkPlaces places, Members members) {
-    this.places = places;
-    this.members = members;
+  ChunkSender(ChunkAllocator allocator, ReplicaWriter replicaWriter) {
+    this.allocator = allocator;
+    this.replicaWriter = replicaWriter;
   }
 
   /// A chunk whose length is known.
   ///
   /// @param buffer holds the plaintext frames that `fill` reports as ready, with frame `i` at
-  ///   offset `i` times [SealedChunk#SEALED_FRAME_BYTES]. The frames are encrypted in place
+  ///   offset `i` times [EncryptedChunk#ENCRYPTED_FRAME_BYTES]. The frames are encrypted in place
   /// @param early whether the chunk is sent while it is still being filled
   @SuppressWarnings("ArrayRecordComponent") // bulk bytes, lent; never compared
   record SizedChunk(
@@ -44,49 +44,49 @@ final class ChunkSender {
   ///   copies are freed, or swept later
   Extent send(SizedChunk sized) {
     int plainBytes = sized.position().plainBytes();
-    ChunkWrite write = new ChunkWrite(plainBytes);
+    ChunkWriteRetries write = new ChunkWriteRetries(plainBytes);
     while (true) {
       // The leader avoids either all the listed nodes or none, so don't add slow nodes to failed
       // ones.
       Set<NodeId> avoid =
-          write.avoid().isEmpty() && plainBytes > Members.SHORT_BYTES
-              ? members.times().slow(Clock.system().nanoTime())
+          write.avoid().isEmpty() && plainBytes > ReplicaWriter.SHORT_BYTES
+              ? replicaWriter.latencies().slow(Clock.system().nanoTime())
               : write.avoid();
-      ChunkPlaces.Place place = places.place(sized.position(), avoid);
-      ChunkCipher cipher = new ChunkCipher(sized.dataKey(), place.id(), plainBytes);
-      int sealedBytes = SealedChunk.sealedLength(plainBytes);
+      ChunkAllocator.Placement placement = allocator.placement(sized.position(), avoid);
+      ChunkCipher cipher = new ChunkCipher(sized.dataKey(), placement.id(), plainBytes);
+      int encryptedBytes = EncryptedChunk.encryptedLength(plainBytes);
       OutgoingChunk chunk =
           new OutgoingChunk(
-              new SealedChunk(
-                  place.id(), plainBytes, place.recovery(), sized.buffer(), sealedBytes),
+              new EncryptedChunk(
+                  placement.id(), plainBytes, placement.recovery(), sized.buffer(), encryptedBytes),
               sized.fill(),
               cipher);
       List<MemberFailure> failures =
           sized.position().sole()
-              ? members.putSole(place.volume(), chunk, write.timeoutNanos())
-              : members.put(place.volume(), chunk, write.timeoutNanos());
+              ? replicaWriter.putSole(placement.volume(), chunk, write.timeoutNanos())
+              : replicaWriter.put(placement.volume(), chunk, write.timeoutNanos());
       if (failures.isEmpty()) {
-        return new Extent(place.id(), plainBytes);
+        return new Extent(placement.id(), plainBytes);
       }
-      giveUp(place, failures);
+      giveUp(placement, failures);
       Waits.pause("write", write.failed(Clock.system().paced().nanoTime(), failures));
-      cipher.openInPlace(chunk.whole().buffer());
+      cipher.decryptInPlace(chunk.whole().buffer());
     }
   }
 
-  private void giveUp(ChunkPlaces.Place place, List<MemberFailure> failures) {
+  private void giveUp(ChunkAllocator.Placement placement, List<MemberFailure> failures) {
     Map<NodeId, ErrorCode> reasons = new HashMap<>();
     for (MemberFailure failure : failures) {
       LOG.info(
           "event=chunk-not-taken chunk={} node={} code={} reason=\"{}\"",
-          place.id(),
+          placement.id(),
           failure.member(),
           failure.code(),
           failure.reason().getMessage());
-      if (ChunkWrite.isReported(failure)) {
+      if (ChunkWriteRetries.isReported(failure)) {
         reasons.put(failure.member(), failure.code());
       }
     }
-    places.failed(place, reasons);
+    allocator.failed(placement, reasons);
   }
 }

@@ -4,7 +4,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ListRequest;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.VersionId;
@@ -49,7 +49,7 @@ final class ConditionalVersions {
       }
       catalog.execute(new CatalogCommand.DestroyVersion(bucket, key, added.id()));
     }
-    throw Missing.changed(bucket, key);
+    throw NotFoundErrors.changed(bucket, key);
   }
 
   private static Optional<VersionId> newest(

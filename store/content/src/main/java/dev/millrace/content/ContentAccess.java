@@ -5,8 +5,8 @@ import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.WrappedKey;
-import dev.millrace.wire.seal.DataKey;
-import dev.millrace.wire.seal.RecoveryHeader;
+import dev.millrace.wire.crypto.DataKey;
+import dev.millrace.wire.crypto.RecoveryHeader;
 import java.util.List;
 
 /// The keys and permissions needed to read and write content. A node that has the master keys has

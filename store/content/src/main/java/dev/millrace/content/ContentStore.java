@@ -8,9 +8,9 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.Volume;
 import dev.millrace.model.WrappedKey;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.net.LostChunks;
 import java.util.List;
 import java.util.Optional;
@@ -45,12 +45,12 @@ public interface ContentStore {
   }
 
   /// Begins to write one piece of a version.
-  ContentWriter write(WriteOrder order);
+  ContentWriter write(VersionWriteSpec writeSpec);
 
   /// Begins to write a piece that continues the MD5 of earlier pieces. Don't use `md5` again until
   /// the writer has finished. A store that doesn't support resumable uploads fails with
   /// UNSUPPORTED.
-  default ContentWriter write(WriteOrder order, ResumableMd5 md5) {
+  default ContentWriter write(VersionWriteSpec writeSpec, ResumableMd5 md5) {
     throw new MillraceException(
         ErrorCode.UNSUPPORTED,
         "upload: this store doesn't support resumable uploads: upload the file in one request");
@@ -66,7 +66,7 @@ public interface ContentStore {
 
   /// Begins to write content that can be decrypted only with the given customer-provided key
   /// (SSE-C).
-  default ContentWriter write(WriteOrder order, Bytes customerKey) {
+  default ContentWriter write(VersionWriteSpec writeSpec, Bytes customerKey) {
     throw noCustomerKeys();
   }
 

@@ -11,7 +11,7 @@ import dev.millrace.client.Files.PutRequest;
 import dev.millrace.client.OpenObject;
 import dev.millrace.client.Plans;
 import dev.millrace.client.SparseFiles;
-import dev.millrace.content.SealedContentWriter.Parts;
+import dev.millrace.content.EncryptedContentWriter.Parts;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
@@ -59,8 +59,8 @@ public final class DirectFiles implements Files {
     if (parts == null) {
       Clock clock = Clock.system();
       parts =
-          SealedContentStore.parts(
-              SealedContentStore.newPool(),
+          EncryptedContentStore.parts(
+              EncryptedContentStore.newPool(),
               new IdSource(clock, new SecureRandom()),
               new ActiveWriters(clock));
     }

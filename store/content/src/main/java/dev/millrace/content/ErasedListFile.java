@@ -11,7 +11,7 @@ import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Stored;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.WriteOrder;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Precondition;
@@ -59,8 +59,8 @@ public record ErasedListFile(Catalog catalog, ContentStore content, IdSource ids
   }
 
   private void write(ErasedList list) {
-    var order =
-        new WriteOrder(
+    var writeSpec =
+        new VersionWriteSpec(
             BucketName.CATALOG,
             KEY,
             new VersionId(ids.timeOrdered()),
@@ -69,7 +69,7 @@ public record ErasedListFile(Catalog catalog, ContentStore content, IdSource ids
             false,
             true,
             false);
-    ContentWriter writer = content.write(order);
+    ContentWriter writer = content.write(writeSpec);
     try {
       var bytes = new ByteArrayOutputStream();
       list.writeTo(bytes);
@@ -80,11 +80,11 @@ public record ErasedListFile(Catalog catalog, ContentStore content, IdSource ids
               written.sizeBytes(),
               written.md5().orElseThrow(),
               written.content(),
-              order.dataKey(),
+              writeSpec.dataKey(),
               Optional.empty());
       catalog.execute(
           new CatalogCommand.CommitVersion(
-              BucketName.CATALOG, KEY, order.version(), stored, new Precondition.None()));
+              BucketName.CATALOG, KEY, writeSpec.version(), stored, new Precondition.None()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {

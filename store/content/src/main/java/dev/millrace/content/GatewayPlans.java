@@ -18,12 +18,12 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.Volume;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.LocatedVersion;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.storage.ClusterStorageNodes;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.access.Access;
 import dev.millrace.wire.access.Grant;
 import java.util.ArrayList;
@@ -52,20 +52,23 @@ public final class GatewayPlans implements Plans {
   /// within the 64 MiB that a client accepts.
   private static final int MAX_EXTENTS = 500_000;
 
-  private record Given(ChunkPlaces.Place place, ChunkPosition position) {}
+  private record IssuedPlacement(ChunkAllocator.Placement placement, ChunkPosition position) {}
 
   private record Write(
-      PutRequest request, WriteOrder order, ChunkPlaces places, Map<ChunkId, Given> given) {}
+      PutRequest request,
+      VersionWriteSpec writeSpec,
+      ChunkAllocator allocator,
+      Map<ChunkId, IssuedPlacement> issuedPlacements) {}
 
   private final LocalFiles files;
-  private final SealedContentStore store;
+  private final EncryptedContentStore store;
   private final ClusterStorageNodes nodes;
   private final IdSource ids;
   private final LruMap<Id128, Write> writes = new LruMap<>(MAX_WRITES);
 
   /// @param store the content store that `files` uses
   public GatewayPlans(
-      LocalFiles files, SealedContentStore store, ClusterStorageNodes nodes, IdSource ids) {
+      LocalFiles files, EncryptedContentStore store, ClusterStorageNodes nodes, IdSource ids) {
     this.files = files;
     this.store = store;
     this.nodes = nodes;
@@ -169,12 +172,13 @@ public final class GatewayPlans implements Plans {
   @Override
   public Plans.WritePlan write(PutRequest request) {
     refuseUnderTls();
-    WriteOrder order = files.order(request);
+    VersionWriteSpec writeSpec = files.order(request);
     Id128 id = ids.timeOrdered();
-    writes.put(id, new Write(request, order, store.places(order), new ConcurrentHashMap<>()));
+    writes.put(
+        id, new Write(request, writeSpec, store.allocator(writeSpec), new ConcurrentHashMap<>()));
     return new Plans.WritePlan(
         id,
-        store.reveal(order.dataKey()),
+        store.reveal(writeSpec.dataKey()),
         nodes.addresses().entrySet().stream()
             .filter(node -> !isSilent(node.getKey()))
             .map(Map.Entry::getValue)
@@ -185,9 +189,10 @@ public final class GatewayPlans implements Plans {
   @Override
   public Plans.Placed place(Id128 plan, ChunkPosition position, Set<NodeId> avoid) {
     Write write = writes.get(plan).orElseThrow(() -> unknown(plan));
-    ChunkPlaces.Place place = write.places().place(position, avoid);
-    Volume volume = place.volume();
-    int bodyBytes = place.recovery().length() + SealedChunk.sealedLength(position.plainBytes());
+    ChunkAllocator.Placement placement = write.allocator().placement(position, avoid);
+    Volume volume = placement.volume();
+    int bodyBytes =
+        placement.recovery().length() + EncryptedChunk.encryptedLength(position.plainBytes());
     Plans.Holders holders =
         holders(
             volume,
@@ -195,18 +200,18 @@ public final class GatewayPlans implements Plans {
                 Access.Operation.WRITE,
                 volume.id(),
                 volume.epoch(),
-                Optional.of(place.id()),
+                Optional.of(placement.id()),
                 bodyBytes));
-    write.given().put(place.id(), new Given(place, position));
-    return new Plans.Placed(place.id(), place.recovery(), holders);
+    write.issuedPlacements().put(placement.id(), new IssuedPlacement(placement, position));
+    return new Plans.Placed(placement.id(), placement.recovery(), holders);
   }
 
   @Override
   public void failed(Id128 plan, ChunkId chunk, Map<NodeId, ErrorCode> reasons) {
     Write write = writes.get(plan).orElseThrow(() -> unknown(plan));
-    Given given = write.given().remove(chunk);
-    if (given != null) {
-      write.places().failed(given.place(), reasons);
+    IssuedPlacement issued = write.issuedPlacements().remove(chunk);
+    if (issued != null) {
+      write.allocator().failed(issued.placement(), reasons);
     }
   }
 
@@ -217,24 +222,24 @@ public final class GatewayPlans implements Plans {
           "md5: not 32 hexadecimal digits: send those of the plaintext");
     }
     Write write = writes.remove(plan).orElseThrow(() -> unknown(plan));
-    List<Given> chunks = takeAll(write);
+    List<IssuedPlacement> chunks = takeAll(write);
     Manifest manifest;
     try {
       requireWhole(plan, write.request(), chunks);
-      manifest = write.places().manifest(extents(chunks));
+      manifest = write.allocator().manifest(extents(chunks));
     } catch (MillraceException e) {
-      write.places().free(extents(chunks));
+      write.allocator().free(extents(chunks));
       throw e;
     }
     return files.commit(
         write.request(),
-        write.order(),
+        write.writeSpec(),
         new ContentWriter.Written(
             manifest.sizeBytes(), Optional.of(md5), new Content.Chunked(manifest)));
   }
 
-  private static void requireWhole(Id128 plan, PutRequest request, List<Given> chunks) {
-    long size = chunks.stream().mapToLong(given -> given.position().plainBytes()).sum();
+  private static void requireWhole(Id128 plan, PutRequest request, List<IssuedPlacement> chunks) {
+    long size = chunks.stream().mapToLong(issued -> issued.position().plainBytes()).sum();
     if (!isWhole(chunks) || request.expectedBytes().orElse(size) != size) {
       throw new MillraceException(
           ErrorCode.INCOMPLETE_BODY,
@@ -245,21 +250,21 @@ public final class GatewayPlans implements Plans {
 
   /// Removes and returns the plan's chunks in order, so that a later call to `failed` can't free
   /// any of them.
-  private static List<Given> takeAll(Write write) {
-    return write.given().keySet().stream()
-        .map(write.given()::remove)
+  private static List<IssuedPlacement> takeAll(Write write) {
+    return write.issuedPlacements().keySet().stream()
+        .map(write.issuedPlacements()::remove)
         .filter(Objects::nonNull)
-        .sorted(Comparator.comparingInt(given -> given.position().extent()))
+        .sorted(Comparator.comparingInt(issued -> issued.position().extent()))
         .toList();
   }
 
-  private static List<Extent> extents(List<Given> chunks) {
+  private static List<Extent> extents(List<IssuedPlacement> chunks) {
     return chunks.stream()
-        .map(given -> new Extent(given.place().id(), given.position().plainBytes()))
+        .map(issued -> new Extent(issued.placement().id(), issued.position().plainBytes()))
         .toList();
   }
 
-  private static boolean isWhole(List<Given> chunks) {
+  private static boolean isWhole(List<IssuedPlacement> chunks) {
     long offset = 0;
     for (int i = 0; i < chunks.size(); i++) {
       ChunkPosition position = chunks.get(i).position();
@@ -274,7 +279,7 @@ public final class GatewayPlans implements Plans {
 
   @Override
   public void abort(Id128 plan) {
-    writes.remove(plan).ifPresent(write -> write.places().free(extents(takeAll(write))));
+    writes.remove(plan).ifPresent(write -> write.allocator().free(extents(takeAll(write))));
   }
 
   private static MillraceException unknown(Id128 plan) {

@@ -29,9 +29,9 @@ final class HedgedRead {
   private static final Logger LOG = LoggerFactory.getLogger(HedgedRead.class);
 
   private final StorageNodes nodes;
-  private final ReadOrder order;
+  private final ReplicaSelector replicaSelector;
   private final BufferPool pool;
-  private final ChunkReads.Wanted wanted;
+  private final ChunkReads.ReadRequest request;
   private final long timeoutNanos;
   private final Clock clock = Clock.system();
   private final Deque<NodeId> waiting = new ArrayDeque<>();
@@ -43,14 +43,14 @@ final class HedgedRead {
   /// @param timeoutNanos the timeout for each member
   HedgedRead(
       StorageNodes nodes,
-      ReadOrder order,
+      ReplicaSelector replicaSelector,
       BufferPool pool,
-      ChunkReads.Wanted wanted,
+      ChunkReads.ReadRequest request,
       long timeoutNanos) {
     this.nodes = nodes;
-    this.order = order;
+    this.replicaSelector = replicaSelector;
     this.pool = pool;
-    this.wanted = wanted;
+    this.request = request;
     this.timeoutNanos = timeoutNanos;
   }
 
@@ -61,19 +61,19 @@ final class HedgedRead {
 
   /// Tries a caching node before the volume's members, unless that node has failed recently.
   void prefer(NodeId cache) {
-    if (!order.isDoubtful(cache, clock.nanoTime())) {
+    if (!replicaSelector.isUnreliable(cache, clock.nanoTime())) {
       waiting.addFirst(cache);
     }
   }
 
   /// Tries the members that haven't failed yet. Returns false if none of them delivers a good copy.
   boolean from(Volume volume) {
-    waiting.addAll(order.order(volume.members(), clock.nanoTime()));
+    waiting.addAll(replicaSelector.order(volume.members(), clock.nanoTime()));
     failures.forEach(failure -> waiting.remove(failure.member()));
     try {
       while (!waiting.isEmpty() || !running.isEmpty()) {
         if (running.isEmpty()) {
-          start(volume, wanted.sealed(), false);
+          start(volume, request.encrypted(), false);
         }
         if (accept(awaitEnd(volume))) {
           return true;
@@ -90,7 +90,7 @@ final class HedgedRead {
   private void start(Volume volume, byte[] buffer, boolean borrowed) {
     Attempt attempt = new Attempt(waiting.removeFirst(), volume.epoch(), buffer, borrowed);
     running.add(attempt);
-    order.began(attempt.member);
+    replicaSelector.recordStart(attempt.member);
     if (nodes.reach(attempt.member) == Reachability.SELF) {
       attempt.run();
     } else {
@@ -105,17 +105,19 @@ final class HedgedRead {
     while (done == null && !waiting.isEmpty()) {
       Attempt newest = running.getLast();
       done =
-          ended.poll(Math.max(leastNanos, order.hedgeNanos(newest.member)), TimeUnit.NANOSECONDS);
+          ended.poll(
+              Math.max(leastNanos, replicaSelector.hedgeNanos(newest.member)),
+              TimeUnit.NANOSECONDS);
       if (done == null) {
         Optional<byte[]> spare =
-            order.takeHedge(newest.member, newest.context.progress().silentNanos())
-                ? pool.tryAcquire(BufferPool.Size.of(wanted.run().frameCount()))
+            replicaSelector.takeHedge(newest.member, newest.context.progress().silentNanos())
+                ? pool.tryAcquire(BufferPool.Size.of(request.run().frameCount()))
                 : Optional.empty();
         if (spare.isPresent()) {
-          wanted.tally().hedged();
+          request.tally().hedged();
           start(volume, spare.get(), true);
         } else {
-          leastNanos = ReadOrder.SHORTEST_HEDGE_NANOS;
+          leastNanos = ReplicaSelector.SHORTEST_HEDGE_NANOS;
         }
       }
     }
@@ -131,13 +133,13 @@ final class HedgedRead {
       }
       cancelRunning();
       if (done.borrowed) {
-        System.arraycopy(done.buffer, 0, wanted.sealed(), 0, done.length);
+        System.arraycopy(done.buffer, 0, request.encrypted(), 0, done.length);
       }
     } finally {
       done.release();
     }
     try {
-      wanted.consumer().take(wanted.sealed());
+      request.consumer().take(request.encrypted());
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.CORRUPT_DATA) {
         throw e;
@@ -145,7 +147,7 @@ final class HedgedRead {
       failed(done, e);
       return false;
     }
-    wanted.tally().delivered(done.member, done.length);
+    request.tally().delivered(done.member, done.length);
     return true;
   }
 
@@ -154,16 +156,16 @@ final class HedgedRead {
       throw reason;
     }
     if (ChunkReads.mayChange(reason.code())) {
-      order.failed(attempt.member, clock.nanoTime());
+      replicaSelector.failed(attempt.member, clock.nanoTime());
     }
     LOG.warn(
         "event=copy-bad chunk={} frame={} node={} code={} reason=\"{}\"",
-        wanted.run().chunk(),
-        wanted.run().firstFrame(),
+        request.run().chunk(),
+        request.run().firstFrame(),
         attempt.member,
         reason.code(),
         reason.getMessage());
-    wanted.tally().replaced();
+    request.tally().replaced();
     failures.add(new MemberFailure(attempt.member, attempt.thread != null, reason));
   }
 
@@ -203,17 +205,17 @@ final class HedgedRead {
 
     @Override
     public void run() {
-      ChunkReads.Run run = wanted.run();
+      ChunkReads.Run run = request.run();
       try {
         length =
             nodes
                 .chunks(member)
                 .read(context, run.chunk(), run.firstFrame(), run.frameCount(), buffer);
-        order.answered(member, clock.nanoTime() - beganNanos);
+        replicaSelector.recordResponse(member, clock.nanoTime() - beganNanos);
       } catch (RuntimeException | Error e) {
         failure = e;
       } finally {
-        order.ended(member);
+        replicaSelector.ended(member);
         ended.add(this);
       }
     }

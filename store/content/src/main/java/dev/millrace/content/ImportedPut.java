@@ -7,21 +7,22 @@ import dev.millrace.client.S3Attributes;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.PartsDigest;
 import dev.millrace.model.Stored;
-import dev.millrace.model.WriteOrder;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.catalog.ObjectCommand;
 import java.io.InputStream;
 
 /// Stores an imported version, keeping the date, id, ETag and object lock that it has on the source
 /// server.
-record ImportedPut(Files.PutRequest request, S3Attributes.Imported imported, WriteOrder order) {
+record ImportedPut(
+    Files.PutRequest request, S3Attributes.Imported imported, VersionWriteSpec writeSpec) {
   ObjectInfo store(InputStream body, VersionCommits commits) {
     boolean inParts = !imported.partBytes().isEmpty();
     var parts = new PartsDigest(body, imported.partBytes());
     ContentWriter.Written written =
-        new BodyCopy(request).write(inParts ? parts : body, commits.content().write(order));
+        new BodyCopy(request).write(inParts ? parts : body, commits.content().write(writeSpec));
     return ObjectInfo.of(
         commits.commit(
-            order,
+            writeSpec,
             written,
             request.expectedMd5(),
             md5 -> {
@@ -31,11 +32,11 @@ record ImportedPut(Files.PutRequest request, S3Attributes.Imported imported, Wri
                     ErrorCode.DIGEST_MISMATCH,
                     "body: its parts do not have the ETag " + etag + ": send it again");
               }
-              Stored stored = LocalFiles.stored(request, order, written, etag);
+              Stored stored = LocalFiles.stored(request, writeSpec, written, etag);
               return new ObjectCommand.ImportObject(
-                  order.bucket(),
-                  order.key(),
-                  order.version(),
+                  writeSpec.bucket(),
+                  writeSpec.key(),
+                  writeSpec.version(),
                   imported.order(),
                   stored,
                   imported.lock().isPresent());

@@ -20,7 +20,7 @@ final class InFlightChunks {
   private static final int MAX_IN_FLIGHT = 4;
 
   private final ChunkSender sender;
-  private final ChunkPlaces places;
+  private final ChunkAllocator allocator;
   private final boolean overNetwork;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
@@ -35,10 +35,10 @@ final class InFlightChunks {
   @GuardedBy("lock")
   private @Nullable MillraceException failure;
 
-  InFlightChunks(ChunkPlaces places, Members members) {
-    this.sender = new ChunkSender(places, members);
-    this.places = places;
-    this.overNetwork = members.nodes().isCluster();
+  InFlightChunks(ChunkAllocator allocator, ReplicaWriter replicaWriter) {
+    this.sender = new ChunkSender(allocator, replicaWriter);
+    this.allocator = allocator;
+    this.overNetwork = replicaWriter.nodes().isCluster();
   }
 
   /// Whether the network link might sit idle unless the next chunk is sent while it is still being
@@ -54,7 +54,7 @@ final class InFlightChunks {
 
   /// Waits until another chunk may be sent.
   void begin() {
-    places.check();
+    allocator.check();
     lock.lock();
     try {
       awaitAtMost(MAX_IN_FLIGHT - 1);
@@ -163,7 +163,7 @@ final class InFlightChunks {
         }
         arrived.add(extent);
       }
-      return places.manifest(arrived);
+      return allocator.manifest(arrived);
     } finally {
       lock.unlock();
     }
@@ -189,7 +189,7 @@ final class InFlightChunks {
     } finally {
       lock.unlock();
     }
-    places.free(arrived);
+    allocator.free(arrived);
   }
 
   /// Waits until at most `count` chunks are in flight, or a chunk has failed.

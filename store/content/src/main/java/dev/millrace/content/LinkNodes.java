@@ -24,7 +24,7 @@ import dev.millrace.net.storage.Grants;
 import dev.millrace.net.storage.RemoteChunks;
 import dev.millrace.wire.access.Access;
 import dev.millrace.wire.access.Grant;
-import dev.millrace.wire.seal.ChunkCipher;
+import dev.millrace.wire.crypto.ChunkCipher;
 import java.io.OutputStream;
 import java.util.HashMap;
 import java.util.List;
@@ -113,9 +113,9 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
   }
 
   private ReadStats transfer(LinkPlan plan, long from, OutputStream sink) {
-    BufferPool pool = SealedContentStore.newPool();
+    BufferPool pool = EncryptedContentStore.newPool();
     ContentReader reader =
-        new SealedContentReader(
+        new EncryptedContentReader(
             new ChunkReads(this, this, pool),
             pool,
             Clock.system(),

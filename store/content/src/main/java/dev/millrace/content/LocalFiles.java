@@ -21,7 +21,7 @@ import dev.millrace.model.FileAttributes;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
@@ -31,9 +31,9 @@ import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.LocatedVersion;
@@ -123,11 +123,12 @@ public final class LocalFiles implements Files {
 
   @Override
   public ObjectInfo put(PutRequest request, InputStream body) {
-    WriteOrder order = order(request);
+    VersionWriteSpec writeSpec = order(request);
     if (request.s3().imported().isPresent()) {
-      return new ImportedPut(request, request.s3().imported().get(), order).store(body, commits);
+      return new ImportedPut(request, request.s3().imported().get(), writeSpec)
+          .store(body, commits);
     }
-    ContentWriter writer = content.write(order);
+    ContentWriter writer = content.write(writeSpec);
     FileAttributes file = request.file();
     Written written;
     if (body instanceof FileBody local && !file.equals(FileAttributes.NONE)) {
@@ -137,14 +138,14 @@ public final class LocalFiles implements Files {
     } else {
       written = new BodyCopy(request).write(body, writer);
     }
-    return commit(request.with(file), order, written);
+    return commit(request.with(file), writeSpec, written);
   }
 
   /// Checks the quota, and creates the write order for a put. A put that requires all copies is
   /// never stored inline, because the catalog may have fewer replicas than the policy requires.
-  WriteOrder order(PutRequest request) {
+  VersionWriteSpec order(PutRequest request) {
     QuotaCheck.requireRoom(catalog, request.bucket(), request.key(), request.expectedBytes());
-    return new WriteOrder(
+    return new VersionWriteSpec(
         request.bucket(),
         request.key(),
         versionOf(request),
@@ -155,19 +156,19 @@ public final class LocalFiles implements Files {
         request.requireFull());
   }
 
-  ObjectInfo commit(PutRequest request, WriteOrder order, Written written) {
+  ObjectInfo commit(PutRequest request, VersionWriteSpec writeSpec, Written written) {
     if (request.s3().imported().isPresent()) {
       throw new MillraceException(
           ErrorCode.UNSUPPORTED, "import: it can't use a plan: send its bytes to a gateway");
     }
-    VersionId id = order.version();
+    VersionId id = writeSpec.version();
     StoredVersion committed =
         commits.commit(
-            order,
+            writeSpec,
             written,
             request.expectedMd5(),
             md5 -> {
-              Stored stored = stored(request, order, written, md5);
+              Stored stored = stored(request, writeSpec, written, md5);
               return new CatalogCommand.CommitVersion(
                   request.bucket(), request.key(), id, stored, request.precondition());
             });
@@ -180,12 +181,13 @@ public final class LocalFiles implements Files {
     return ObjectInfo.of(committed);
   }
 
-  static Stored stored(PutRequest request, WriteOrder order, Written written, String etag) {
+  static Stored stored(
+      PutRequest request, VersionWriteSpec writeSpec, Written written, String etag) {
     return new Stored(
         written.sizeBytes(),
         etag,
         written.content(),
-        order.dataKey(),
+        writeSpec.dataKey(),
         request.metadata(),
         Optional.empty(),
         request.file(),
@@ -257,7 +259,7 @@ public final class LocalFiles implements Files {
   static StoredVersion requireStored(ObjectRef ref, ObjectVersion version) {
     return switch (version) {
       case StoredVersion stored -> stored;
-      case DeleteMarker marker -> throw Missing.deleted(ref, marker.id());
+      case DeleteMarker marker -> throw NotFoundErrors.deleted(ref, marker.id());
     };
   }
 
@@ -316,7 +318,7 @@ public final class LocalFiles implements Files {
   }
 
   ContentReader following(StoredVersion version, ContentReader first) {
-    return new FollowingReader(catalog, content, version, first);
+    return new RewriteAwareReader(catalog, content, version, first);
   }
 
   void noteRead(StoredVersion version, ByteRange range) {
@@ -346,7 +348,7 @@ public final class LocalFiles implements Files {
       boolean last = page.next().isEmpty() || own.size() < page.entries().size();
       List<VersionInfo> versions = own.stream().flatMap(one -> find(bucket, one).stream()).toList();
       if (versions.isEmpty() && last && after.isEmpty()) {
-        throw Missing.object(bucket, key.value());
+        throw NotFoundErrors.object(bucket, key.value());
       }
       if (last || !versions.isEmpty()) {
         return new Page<>(versions, last);
@@ -367,7 +369,7 @@ public final class LocalFiles implements Files {
   public DeleteMarker delete(BucketName bucket, ObjectKey key, Optional<VersionId> current) {
     StoredVersion found = find(ObjectRef.current(bucket, key));
     if (current.isPresent() && !current.get().equals(found.id())) {
-      throw Missing.changed(bucket, key);
+      throw NotFoundErrors.changed(bucket, key);
     }
     var marker = new CatalogCommand.AddDeleteMarker(bucket, key, new VersionId(ids.timeOrdered()));
     return ConditionalVersions.add(catalog, bucket, key, current, marker);

@@ -24,13 +24,13 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectLock;
 import dev.millrace.model.ObjectRef;
-import dev.millrace.model.OutputMark;
+import dev.millrace.model.OutputSourceMetadata;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
-import dev.millrace.model.WriteOrder;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.catalog.Amendment;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -83,11 +83,11 @@ record LocalObjects(
     QuotaCheck.requireRoom(catalog, object.bucket(), object.key(), body.lengthBytes());
     VersionId id = newId();
     Stored empty = describe(object);
-    var order =
-        new WriteOrder(object.bucket(), object.key(), id, empty.key(), 0, true, true, false);
+    var writeSpec =
+        new VersionWriteSpec(object.bucket(), object.key(), id, empty.key(), 0, true, true, false);
     return ObjectInfo.of(
         store(
-            order,
+            writeSpec,
             empty,
             body,
             object.customerKey(),
@@ -119,27 +119,29 @@ record LocalObjects(
   /// Writes a body, and commits it with the metadata and details of `empty`. If the commit is
   /// refused, the chunks are freed.
   StoredVersion store(
-      WriteOrder order,
+      VersionWriteSpec writeSpec,
       Stored empty,
       Body body,
       Optional<Bytes> customerKey,
       Function<Stored, CatalogCommand<StoredVersion>> commit) {
     ContentWriter writer =
-        customerKey.map(key -> content.write(order, key)).orElseGet(() -> content.write(order));
+        customerKey
+            .map(key -> content.write(writeSpec, key))
+            .orElseGet(() -> content.write(writeSpec));
     ContentWriter.Written written =
-        new BodyCopy(order.bucket(), order.key(), body.lengthBytes(), _ -> {})
+        new BodyCopy(writeSpec.bucket(), writeSpec.key(), body.lengthBytes(), _ -> {})
             .write(body.bytes(), writer);
     return commits.commit(
-        order,
+        writeSpec,
         written,
         body.md5(),
         md5 ->
             commit.apply(
                 new Stored(
                     written.sizeBytes(),
-                    customerKey.map(key -> conceal(md5, key)).orElse(md5),
+                    customerKey.map(key -> customerKeyEtag(md5, key)).orElse(md5),
                     written.content(),
-                    order.dataKey(),
+                    writeSpec.dataKey(),
                     empty.metadata(),
                     Optional.empty(),
                     FileAttributes.NONE,
@@ -148,7 +150,7 @@ record LocalObjects(
 
   /// Derives the ETag for content with a customer-provided key. Listings show the ETag, and a plain
   /// MD5 would let anyone test a guess at the content.
-  private static String conceal(String md5, Bytes customerKey) {
+  private static String customerKeyEtag(String md5, Bytes customerKey) {
     String text = "millrace customer etag v1" + md5 + Text.hex(customerKey.toArray());
     return Sha256.of(text.getBytes(UTF_8)).toString().substring(0, md5.length());
   }
@@ -163,7 +165,7 @@ record LocalObjects(
     Stored shared = copies.share(from, object.bucket(), object.key(), id);
     var stored =
         shared
-            .withMetadata(OutputMark.ofCopy(from.stored(), object.metadata()))
+            .withMetadata(OutputSourceMetadata.ofCopy(from.stored(), object.metadata()))
             .with(object.details().withContent(before.checksum(), before.parts()));
     return ObjectInfo.of(
         catalog.execute(

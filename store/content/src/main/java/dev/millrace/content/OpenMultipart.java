@@ -17,7 +17,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.WriteOrder;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.model.catalog.Page;
@@ -56,11 +56,16 @@ record OpenMultipart(
         Stored.plain(0, "", head.content(), head.key(), Optional.empty())
             .withMetadata(CopySources.partMetadata(objects.catalog(), bucket, body))
             .with(ObjectDetails.NONE.with(details().encryption()));
-    var order = new WriteOrder(bucket, recoveryName(number), id, head.key(), 0, false, true, false);
+    var writeSpec =
+        new VersionWriteSpec(bucket, recoveryName(number), id, head.key(), 0, false, true, false);
     try {
       return part(
           objects.store(
-              order, empty, body, customerKey, stored -> rows.commit(id(), number, id, stored)));
+              writeSpec,
+              empty,
+              body,
+              customerKey,
+              stored -> rows.commit(id(), number, id, stored)));
     } catch (MillraceException e) {
       throw e.code() == ErrorCode.INPUT_CHANGED ? MultipartRows.ended() : e;
     }

@@ -7,8 +7,8 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stripe;
 import dev.millrace.model.Volume;
 import dev.millrace.net.ChunkFeed;
-import dev.millrace.wire.SealedChunk;
-import dev.millrace.wire.seal.ChunkCipher;
+import dev.millrace.wire.EncryptedChunk;
+import dev.millrace.wire.crypto.ChunkCipher;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -17,25 +17,25 @@ import org.jspecify.annotations.Nullable;
 /// A chunk during one attempt to store it. Each frame is encrypted in place when a member first
 /// needs it. Thread-safe.
 final class OutgoingChunk {
-  private final SealedChunk chunk;
+  private final EncryptedChunk chunk;
   private final ChunkFill fill;
   private final @Nullable ChunkCipher cipher;
 
   @GuardedBy("this")
-  private int sealedFrames;
+  private int encryptedFrames;
 
   /// @param chunk the chunk as it will be stored. Its buffer still holds plaintext, up to the point
   ///   that `fill` reports
-  OutgoingChunk(SealedChunk chunk, ChunkFill fill, ChunkCipher cipher) {
+  OutgoingChunk(EncryptedChunk chunk, ChunkFill fill, ChunkCipher cipher) {
     this.chunk = chunk;
     this.fill = fill;
     this.cipher = cipher;
   }
 
   /// Wraps a chunk that is already encrypted.
-  OutgoingChunk(SealedChunk chunk) {
+  OutgoingChunk(EncryptedChunk chunk) {
     this.chunk = chunk;
-    this.fill = new ChunkFill(SealedChunk.frameCount(chunk.plainBytes()));
+    this.fill = new ChunkFill(EncryptedChunk.frameCount(chunk.plainBytes()));
     this.cipher = null;
     fill.grewTo(fill.frames());
   }
@@ -55,9 +55,9 @@ final class OutgoingChunk {
   /// Waits for all frames, and returns the fully encrypted chunk.
   ///
   /// @throws dev.millrace.base.MillraceException CANCELLED if the writer abandons the chunk
-  SealedChunk whole() {
+  EncryptedChunk whole() {
     fill.await(fill.frames());
-    seal(fill.frames());
+    encrypt(fill.frames());
     return chunk;
   }
 
@@ -67,16 +67,16 @@ final class OutgoingChunk {
     if (frame >= fill.frames()) {
       return ByteBuffer.allocate(0);
     }
-    seal(frame + 1);
-    int offset = frame * SealedChunk.SEALED_FRAME_BYTES;
-    int length = Math.min(SealedChunk.SEALED_FRAME_BYTES, chunk.sealedBytes() - offset);
+    encrypt(frame + 1);
+    int offset = frame * EncryptedChunk.ENCRYPTED_FRAME_BYTES;
+    int length = Math.min(EncryptedChunk.ENCRYPTED_FRAME_BYTES, chunk.encryptedBytes() - offset);
     return ByteBuffer.wrap(chunk.buffer(), offset, length);
   }
 
-  private synchronized void seal(int frames) {
-    for (; cipher != null && sealedFrames < frames; sealedFrames++) {
-      int offset = sealedFrames * SealedChunk.SEALED_FRAME_BYTES;
-      cipher.sealFrame(sealedFrames, chunk.buffer(), offset, chunk.buffer(), offset);
+  private synchronized void encrypt(int frames) {
+    for (; cipher != null && encryptedFrames < frames; encryptedFrames++) {
+      int offset = encryptedFrames * EncryptedChunk.ENCRYPTED_FRAME_BYTES;
+      cipher.encryptFrame(encryptedFrames, chunk.buffer(), offset, chunk.buffer(), offset);
     }
   }
 
@@ -100,7 +100,7 @@ final class OutgoingChunk {
     abstract int needs(int frame);
 
     /// Waits for the whole chunk, and lends this part of it to `consumer`.
-    abstract void lendWhole(Consumer<SealedChunk> consumer);
+    abstract void lendWhole(Consumer<EncryptedChunk> consumer);
 
     /// Waits until this part's first frame is ready, however slowly the writer's input arrives.
     final void awaitBeginning() {
@@ -110,7 +110,7 @@ final class OutgoingChunk {
     @Override
     public final boolean await(int frame, Duration atMost) {
       int all = of.fill.frames();
-      boolean inside = frame < SealedChunk.frameCount(plainBytes());
+      boolean inside = frame < EncryptedChunk.frameCount(plainBytes());
       return of.fill.await(inside ? Math.min(all, needs(frame)) : all, atMost);
     }
 
@@ -136,7 +136,7 @@ final class OutgoingChunk {
     }
 
     @Override
-    void lendWhole(Consumer<SealedChunk> consumer) {
+    void lendWhole(Consumer<EncryptedChunk> consumer) {
       consumer.accept(whole());
     }
 

@@ -12,8 +12,8 @@ import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ReadStats;
 import dev.millrace.net.BufferPool;
-import dev.millrace.wire.seal.ChunkCipher;
-import dev.millrace.wire.seal.DataKey;
+import dev.millrace.wire.crypto.ChunkCipher;
+import dev.millrace.wire.crypto.DataKey;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -90,7 +90,7 @@ final class PlannedObject implements OpenObject {
     try (PlannedNodes nodes = new PlannedNodes()) {
       DataKey key = DataKey.of(plan.dataKey().toArray());
       ContentReader reader =
-          new SealedContentReader(
+          new EncryptedContentReader(
               new ChunkReads(
                   new PlannedRows(nodes, plan, () -> plans.read(info.ref()), Clock.system()),
                   nodes,

@@ -9,7 +9,7 @@ import dev.millrace.model.Extent;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectInfo;
-import dev.millrace.wire.seal.DataKey;
+import dev.millrace.wire.crypto.DataKey;
 import java.io.InputStream;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /// A direct upload: the client encrypts the chunks itself, and sends them to the storage nodes that
 /// a gateway assigns.
-final class PlannedPut implements ChunkPlaces {
+final class PlannedPut implements ChunkAllocator {
   private static final Logger LOG = LoggerFactory.getLogger(PlannedPut.class);
 
   private final Plans plans;
@@ -35,7 +35,7 @@ final class PlannedPut implements ChunkPlaces {
   }
 
   /// Stores the body. Call it only once.
-  ObjectInfo run(SealedContentWriter.Parts parts, PutRequest request, InputStream body) {
+  ObjectInfo run(EncryptedContentWriter.Parts parts, PutRequest request, InputStream body) {
     if (!PlannedNodes.allListen(plan.nodes())) {
       abort();
       throw new MillraceException(
@@ -43,20 +43,20 @@ final class PlannedPut implements ChunkPlaces {
     }
     try (nodes) {
       ContentWriter writer =
-          new SealedContentWriter(
+          new EncryptedContentWriter(
               parts,
               false,
               Optional.of(AsyncMd5.newDigest()),
               DataKey.of(plan.dataKey().toArray()),
-              new InFlightChunks(this, new Members(nodes)));
+              new InFlightChunks(this, new ReplicaWriter(nodes)));
       return plans.commit(plan.id(), new BodyCopy(request).write(body, writer).md5().orElseThrow());
     }
   }
 
   @Override
-  public ChunkPlaces.Place place(ChunkPosition position, Set<NodeId> avoid) {
+  public ChunkAllocator.Placement placement(ChunkPosition position, Set<NodeId> avoid) {
     Plans.Placed placed = plans.place(plan.id(), position, avoid);
-    return new ChunkPlaces.Place(
+    return new ChunkAllocator.Placement(
         placed.chunk(),
         nodes.learn(placed.holders(), Optional.of(placed.chunk())),
         placed.recovery());
@@ -65,10 +65,10 @@ final class PlannedPut implements ChunkPlaces {
   /// Reports only errors that members actually returned. A timeout or failed connection may be
   /// caused by this client's own network, and must not get volumes sealed.
   @Override
-  public void failed(ChunkPlaces.Place place, Map<NodeId, ErrorCode> reasons) {
-    Map<NodeId, ErrorCode> answered = new HashMap<>(reasons);
-    answered.values().removeIf(code -> code == ErrorCode.TIMEOUT || code == ErrorCode.UNAVAILABLE);
-    plans.failed(plan.id(), place.id(), answered);
+  public void failed(ChunkAllocator.Placement placement, Map<NodeId, ErrorCode> reasons) {
+    Map<NodeId, ErrorCode> responded = new HashMap<>(reasons);
+    responded.values().removeIf(code -> code == ErrorCode.TIMEOUT || code == ErrorCode.UNAVAILABLE);
+    plans.failed(plan.id(), placement.id(), responded);
   }
 
   @Override

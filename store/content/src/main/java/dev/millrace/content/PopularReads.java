@@ -23,8 +23,8 @@ import dev.millrace.wire.access.Access;
 import dev.millrace.wire.access.ChunkUse;
 import dev.millrace.wire.access.Grant;
 import dev.millrace.wire.access.PartCalls;
-import dev.millrace.wire.seal.ChunkCipher;
-import dev.millrace.wire.seal.DataKey;
+import dev.millrace.wire.crypto.ChunkCipher;
+import dev.millrace.wire.crypto.DataKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,13 +44,13 @@ public final class PopularReads implements SharedReads {
   private static final int PLAN_CHUNKS = 32;
 
   private final LocalFiles files;
-  private final SealedContentStore store;
+  private final EncryptedContentStore store;
   private final ClusterStorageNodes nodes;
   private final Peers peers;
 
   /// @param store the content store that `files` uses
   public PopularReads(
-      LocalFiles files, SealedContentStore store, ClusterStorageNodes nodes, Peers peers) {
+      LocalFiles files, EncryptedContentStore store, ClusterStorageNodes nodes, Peers peers) {
     this.files = files;
     this.store = store;
     this.nodes = nodes;

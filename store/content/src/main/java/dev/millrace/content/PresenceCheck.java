@@ -27,12 +27,12 @@ final class PresenceCheck {
 
   private final VolumeRows rows;
   private final StorageNodes nodes;
-  private final ReadOrder order;
+  private final ReplicaSelector replicaSelector;
 
   PresenceCheck(VolumeRows rows, StorageNodes nodes) {
     this.rows = rows;
     this.nodes = nodes;
-    this.order = new ReadOrder(nodes::reach);
+    this.replicaSelector = new ReplicaSelector(nodes::reach);
   }
 
   /// Returns each chunk's size and header, in order, as reported by a member of its volume.
@@ -82,14 +82,14 @@ final class PresenceCheck {
   private Optional<ChunkInfo> ask(
       Volume volume, ChunkId chunk, long timeoutNanos, Consumer<ErrorCode> failures) {
     int missing = volume.policy().needed();
-    for (NodeId member : order.order(volume.members(), Clock.system().nanoTime())) {
+    for (NodeId member : replicaSelector.order(volume.members(), Clock.system().nanoTime())) {
       try {
         ChunkContext context = nodes.context(member, volume.epoch(), timeoutNanos);
         Optional<ChunkInfo> found =
             nodes
                 .chunks(member)
                 .stat(context, chunk.in(volume.storedAs(member)))
-                .flatMap(ShardHeader::owner);
+                .flatMap(ShardHeader::wholeChunkInfo);
         if (found.isPresent() && --missing == 0) {
           return found;
         }
@@ -98,7 +98,7 @@ final class PresenceCheck {
           throw e;
         }
         failures.accept(e.code());
-        order.failed(member, Clock.system().nanoTime());
+        replicaSelector.failed(member, Clock.system().nanoTime());
       }
     }
     return Optional.empty();

@@ -51,7 +51,7 @@ public final class QuotaCheck {
 
   /// Returns the bytes and files that the quotas still allow in a bucket. A value without a limit
   /// is `Long.MAX_VALUE`.
-  public static StorageUse room(Catalog catalog, BucketName bucket) {
+  public static StorageUse remainingQuota(Catalog catalog, BucketName bucket) {
     var records = new QuotaRecords(catalog::query);
     long bytes = Long.MAX_VALUE;
     long files = Long.MAX_VALUE;

@@ -1,7 +1,7 @@
 package dev.millrace.content;
 
 import dev.millrace.base.Limits;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.lang.ref.SoftReference;
 import java.util.Arrays;
 import java.util.Deque;
@@ -27,7 +27,8 @@ final class ShardBuffers implements AutoCloseable {
   /// Waits for `count` arrays of at least `length` bytes. Their initial contents are arbitrary.
   ShardBuffers(int count, int length) {
     int rounded =
-        Math.ceilDiv(length, SealedChunk.SEALED_FRAME_BYTES) * SealedChunk.SEALED_FRAME_BYTES;
+        Math.ceilDiv(length, EncryptedChunk.ENCRYPTED_FRAME_BYTES)
+            * EncryptedChunk.ENCRYPTED_FRAME_BYTES;
     this.heldBytes = Math.min(BUDGET_BYTES, count * rounded);
     this.arrays = new byte[count][];
     FREE_BYTES.acquireUninterruptibly(heldBytes);

@@ -5,7 +5,7 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.Shard;
 import dev.millrace.model.Stripe;
 import dev.millrace.net.stripe.StripeCoder;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.ShardHeader;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -49,13 +49,14 @@ final class ShardFeed extends OutgoingChunk.Part {
   public ByteBuffer frame(int frame) {
     int length =
         Math.min(
-            SealedChunk.SEALED_FRAME_BYTES,
-            SealedChunk.sealedLength(plainBytes()) - frame * SealedChunk.SEALED_FRAME_BYTES);
+            EncryptedChunk.ENCRYPTED_FRAME_BYTES,
+            EncryptedChunk.encryptedLength(plainBytes())
+                - frame * EncryptedChunk.ENCRYPTED_FRAME_BYTES);
     if (index < dataShards) {
       return stripe.shardBytes(index) == 0 ? ByteBuffer.allocate(length) : dataFrame(index, frame);
     }
     if (scratch.length == 0) {
-      scratch = new byte[dataShards + 1][SealedChunk.SEALED_FRAME_BYTES];
+      scratch = new byte[dataShards + 1][EncryptedChunk.ENCRYPTED_FRAME_BYTES];
     }
     for (int shard = 0; shard < dataShards; shard++) {
       ByteBuffer data = dataFrame(shard, frame);
@@ -82,15 +83,16 @@ final class ShardFeed extends OutgoingChunk.Part {
   }
 
   @Override
-  void lendWhole(Consumer<SealedChunk> consumer) {
+  void lendWhole(Consumer<EncryptedChunk> consumer) {
     Bytes header = recovery();
-    int sealedBytes = SealedChunk.sealedLength(plainBytes());
-    try (ShardBuffers buffers = new ShardBuffers(1, sealedBytes)) {
+    int encryptedBytes = EncryptedChunk.encryptedLength(plainBytes());
+    try (ShardBuffers buffers = new ShardBuffers(1, encryptedBytes)) {
       ByteBuffer shard = ByteBuffer.wrap(buffers.arrays()[0]);
-      for (int frame = 0; shard.position() < sealedBytes; frame++) {
+      for (int frame = 0; shard.position() < encryptedBytes; frame++) {
         shard.put(frame(frame));
       }
-      consumer.accept(new SealedChunk(id(), plainBytes(), header, shard.array(), sealedBytes));
+      consumer.accept(
+          new EncryptedChunk(id(), plainBytes(), header, shard.array(), encryptedBytes));
     }
   }
 }

@@ -11,7 +11,7 @@ import dev.millrace.model.Volume;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.stripe.StripeCoder;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.VolumePart;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -51,9 +51,9 @@ final class StripeRead {
     /// Returns how many encrypted bytes the shard at `index` has within this range of frames.
     int bytesOf(int index) {
       long rest =
-          SealedChunk.sealedLength(stripe.shardBytes(index))
-              - (long) first * SealedChunk.SEALED_FRAME_BYTES;
-      return Math.clamp(rest, 0, count * SealedChunk.SEALED_FRAME_BYTES);
+          EncryptedChunk.encryptedLength(stripe.shardBytes(index))
+              - (long) first * EncryptedChunk.ENCRYPTED_FRAME_BYTES;
+      return Math.clamp(rest, 0, count * EncryptedChunk.ENCRYPTED_FRAME_BYTES);
     }
 
     VolumePart part(int index) {
@@ -63,16 +63,20 @@ final class StripeRead {
   }
 
   private final StorageNodes nodes;
-  private final ReadOrder order;
-  private final ChunkReads.Wanted wanted;
+  private final ReplicaSelector replicaSelector;
+  private final ChunkReads.ReadRequest request;
   private final long timeoutNanos;
   private final Map<VolumePart, MemberFailure> failures = new ConcurrentHashMap<>();
 
   /// @param timeoutNanos the timeout for each member
-  StripeRead(StorageNodes nodes, ReadOrder order, ChunkReads.Wanted wanted, long timeoutNanos) {
+  StripeRead(
+      StorageNodes nodes,
+      ReplicaSelector replicaSelector,
+      ChunkReads.ReadRequest request,
+      long timeoutNanos) {
     this.nodes = nodes;
-    this.order = order;
-    this.wanted = wanted;
+    this.replicaSelector = replicaSelector;
+    this.request = request;
     this.timeoutNanos = timeoutNanos;
   }
 
@@ -98,13 +102,13 @@ final class StripeRead {
 
   private boolean take() {
     try {
-      wanted.consumer().take(wanted.sealed());
+      request.consumer().take(request.encrypted());
       return true;
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.CORRUPT_DATA) {
         throw e;
       }
-      LOG.warn("event=stripe-bad chunk={} reason=\"{}\"", wanted.run().chunk(), e.getMessage());
+      LOG.warn("event=stripe-bad chunk={} reason=\"{}\"", request.run().chunk(), e.getMessage());
       return false;
     }
   }
@@ -112,9 +116,9 @@ final class StripeRead {
   /// Fetches the run without using the shard at index `without`. The buffer is filled from back to
   /// front, because each read writes to its start.
   private boolean fetch(Volume row, int without) {
-    ChunkReads.Run run = wanted.run();
+    ChunkReads.Run run = request.run();
     Stripe stripe = new Stripe((StoragePolicy.Erasure) row.policy(), run.chunkBytes());
-    byte[] sealed = wanted.sealed();
+    byte[] encrypted = request.encrypted();
     for (int end = run.firstFrame() + run.frameCount(); end > run.firstFrame(); ) {
       int shard = (end - 1) / stripe.shardFrames();
       int begin = Math.max(run.firstFrame(), shard * stripe.shardFrames());
@@ -124,10 +128,10 @@ final class StripeRead {
       }
       if (begin > run.firstFrame()) {
         System.arraycopy(
-            sealed,
+            encrypted,
             0,
-            sealed,
-            (begin - run.firstFrame()) * SealedChunk.SEALED_FRAME_BYTES,
+            encrypted,
+            (begin - run.firstFrame()) * EncryptedChunk.ENCRYPTED_FRAME_BYTES,
             span.bytesOf(shard));
       }
       end = begin;
@@ -140,9 +144,9 @@ final class StripeRead {
     if (shard == without || shard >= span.row().members().size()) {
       return decode(span, without);
     }
-    return order.isDoubtful(span.part(shard).node(), Clock.system().nanoTime())
-        ? decode(span, without) || read(span, shard, wanted.sealed())
-        : read(span, shard, wanted.sealed()) || decode(span, without);
+    return replicaSelector.isUnreliable(span.part(shard).node(), Clock.system().nanoTime())
+        ? decode(span, without) || read(span, shard, request.encrypted())
+        : read(span, shard, request.encrypted()) || decode(span, without);
   }
 
   private boolean decode(Span span, int without) {
@@ -174,7 +178,7 @@ final class StripeRead {
         }
         runAll(reads);
       }
-      StripeCoder.restore(policy, sources, inputs, span.shard(), wanted.sealed(), length);
+      StripeCoder.restore(policy, sources, inputs, span.shard(), request.encrypted(), length);
       return true;
     }
   }
@@ -183,7 +187,7 @@ final class StripeRead {
   /// span is all zeros there, and needs no read.
   private Deque<Integer> sources(Span span) {
     List<NodeId> members = span.row().members();
-    return order.order(members, Clock.system().nanoTime()).stream()
+    return replicaSelector.order(members, Clock.system().nanoTime()).stream()
         .map(members::indexOf)
         .sorted(Comparator.comparing(index -> span.bytesOf(index) > 0))
         .collect(Collectors.toCollection(ArrayDeque::new));
@@ -213,12 +217,12 @@ final class StripeRead {
       return false;
     }
     NodeId member = part.node();
-    ChunkId id = wanted.run().chunk().in(part.stored());
-    int frames = Math.ceilDiv(span.bytesOf(index), SealedChunk.SEALED_FRAME_BYTES);
-    order.began(member);
+    ChunkId id = request.run().chunk().in(part.stored());
+    int frames = Math.ceilDiv(span.bytesOf(index), EncryptedChunk.ENCRYPTED_FRAME_BYTES);
+    replicaSelector.recordStart(member);
     try {
       ChunkContext context = nodes.context(member, span.row().epoch(), timeoutNanos);
-      wanted
+      request
           .tally()
           .delivered(member, nodes.chunks(member).read(context, id, span.first(), frames, target));
       return true;
@@ -227,7 +231,7 @@ final class StripeRead {
         throw e;
       }
       if (ChunkReads.mayChange(e.code())) {
-        order.failed(member, Clock.system().nanoTime());
+        replicaSelector.failed(member, Clock.system().nanoTime());
       }
       LOG.warn(
           "event=shard-bad chunk={} node={} code={} reason=\"{}\"",
@@ -235,13 +239,13 @@ final class StripeRead {
           member,
           e.code(),
           e.getMessage());
-      wanted.tally().replaced();
+      request.tally().replaced();
       failures.put(
           part,
           new MemberFailure(member, nodes.reach(member) != StorageNodes.Reachability.SELF, e));
       return false;
     } finally {
-      order.ended(member);
+      replicaSelector.ended(member);
     }
   }
 
@@ -249,7 +253,7 @@ final class StripeRead {
   MillraceException failure(Volume row) {
     List<MemberFailure> failed =
         VolumePart.of(row).stream().flatMap(part -> Stream.ofNullable(failures.get(part))).toList();
-    TooFewShards cause = new TooFewShards(wanted.run().chunk());
+    TooFewShards cause = new TooFewShards(request.run().chunk());
     failed.forEach(failure -> cause.addSuppressed(failure.reason()));
     List<String> silent =
         failed.stream()

@@ -4,15 +4,15 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Stored;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.seal.ChunkCipher;
-import dev.millrace.wire.seal.DataKey;
+import dev.millrace.wire.crypto.ChunkCipher;
+import dev.millrace.wire.crypto.DataKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,8 +24,8 @@ public final class Transfers {
   private final Clock clock;
   private final ChunkReads reads;
   private final ActiveReads active;
-  private final LeasedPlaces.Parts placing;
-  private final SealedContentWriter.Parts writing;
+  private final LeasedChunkAllocator.Parts placing;
+  private final EncryptedContentWriter.Parts writing;
 
   /// @param rows looks up a volume's row. Its results are cached
   /// @param pool the buffers for all readers and writers
@@ -40,8 +40,9 @@ public final class Transfers {
     this.clock = clock;
     this.active = new ActiveReads(clock);
     this.reads = new ChunkReads(map, nodes, pool);
-    this.placing = new LeasedPlaces.Parts(leases, nodes, map, new Members(nodes), ids);
-    this.writing = SealedContentStore.parts(pool, ids, new ActiveWriters(clock));
+    this.placing =
+        new LeasedChunkAllocator.Parts(leases, nodes, map, new ReplicaWriter(nodes), ids);
+    this.writing = EncryptedContentStore.parts(pool, ids, new ActiveWriters(clock));
   }
 
   /// Opens content for reading, with the given keys and permissions.
@@ -53,7 +54,7 @@ public final class Transfers {
     DataKey key = access.unwrap(stored.readableKey());
     return active.track(
         stored.content(),
-        new SealedContentReader(
+        new EncryptedContentReader(
             reads.with(rows),
             writing.pool(),
             clock,
@@ -68,17 +69,19 @@ public final class Transfers {
   }
 
   /// Begins to write one piece of a version, with the given keys and permissions.
-  public ContentWriter write(WriteOrder order, ContentAccess access) {
-    return write(order, access, order.md5() ? Optional.of(AsyncMd5.newDigest()) : Optional.empty());
+  public ContentWriter write(VersionWriteSpec writeSpec, ContentAccess access) {
+    return write(
+        writeSpec, access, writeSpec.md5() ? Optional.of(AsyncMd5.newDigest()) : Optional.empty());
   }
 
-  ContentWriter write(WriteOrder order, ContentAccess access, Optional<AsyncMd5.Digest> digest) {
-    return new SealedContentWriter(
+  ContentWriter write(
+      VersionWriteSpec writeSpec, ContentAccess access, Optional<AsyncMd5.Digest> digest) {
+    return new EncryptedContentWriter(
         writing,
-        order.allowInline(),
+        writeSpec.allowInline(),
         digest,
-        access.unwrap(order.dataKey()),
-        new InFlightChunks(places(order, access), placing.members()));
+        access.unwrap(writeSpec.dataKey()),
+        new InFlightChunks(allocator(writeSpec, access), placing.replicaWriter()));
   }
 
   /// Returns each chunk's size and header, in order, retrying while members are busy.
@@ -95,19 +98,19 @@ public final class Transfers {
   }
 
   /// Provides access to whole encrypted chunks, for backups.
-  public SealedChunks sealedChunks() {
-    return new SealedChunks(
-        reads, new PresenceCheck(rows(), placing.nodes()), placing.members(), writing.pool());
+  public EncryptedChunks encryptedChunks() {
+    return new EncryptedChunks(
+        reads, new PresenceCheck(rows(), placing.nodes()), placing.replicaWriter(), writing.pool());
   }
 
   /// Deletes chunks from the members of their volumes. Only masters and gateways can get the
   /// necessary tokens.
   public void delete(List<ChunkId> chunks) {
-    placing.members().free(rows(), chunks);
+    placing.replicaWriter().free(rows(), chunks);
   }
 
-  ChunkPlaces places(WriteOrder order, ContentAccess access) {
-    return new LeasedPlaces(placing, order, access);
+  ChunkAllocator allocator(VersionWriteSpec writeSpec, ContentAccess access) {
+    return new LeasedChunkAllocator(placing, writeSpec, access);
   }
 
   VolumeMap rows() {

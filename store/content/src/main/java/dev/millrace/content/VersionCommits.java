@@ -6,7 +6,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.content.ContentWriter.Written;
 import dev.millrace.model.StoredVersion;
-import dev.millrace.model.WriteOrder;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.net.Catalog;
 import java.util.Optional;
@@ -23,13 +23,13 @@ record VersionCommits(Catalog catalog, ContentStore content) {
   ///   the content
   /// @throws MillraceException DIGEST_MISMATCH, or any failure of the command
   StoredVersion commit(
-      WriteOrder order,
+      VersionWriteSpec writeSpec,
       Written written,
       Optional<Bytes> expectedMd5,
       Function<String, CatalogCommand<StoredVersion>> command) {
     CatalogCommand<StoredVersion> made;
     try {
-      made = command.apply(checkedMd5(order, written, expectedMd5));
+      made = command.apply(checkedMd5(writeSpec, written, expectedMd5));
     } catch (RuntimeException e) {
       content.discard(written.content());
       throw e;
@@ -44,15 +44,19 @@ record VersionCommits(Catalog catalog, ContentStore content) {
     }
   }
 
-  private static String checkedMd5(WriteOrder order, Written written, Optional<Bytes> expected) {
+  private static String checkedMd5(
+      VersionWriteSpec writeSpec, Written written, Optional<Bytes> expected) {
     String md5 =
-        written.md5().orElseThrow(() -> new IllegalStateException("bug: no MD5 of " + order.key()));
+        written
+            .md5()
+            .orElseThrow(() -> new IllegalStateException("bug: no MD5 of " + writeSpec.key()));
     String announced = expected.map(bytes -> Text.hex(bytes.toArray())).orElse(md5);
     if (!announced.equals(md5)) {
       throw new MillraceException(
           ErrorCode.DIGEST_MISMATCH,
           "body of %s/%s: its MD5 is %s, not %s as announced: send it again"
-              .formatted(order.bucket(), Text.printable(order.key().value()), md5, announced));
+              .formatted(
+                  writeSpec.bucket(), Text.printable(writeSpec.key().value()), md5, announced));
     }
     return md5;
   }

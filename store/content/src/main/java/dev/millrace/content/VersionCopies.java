@@ -18,7 +18,7 @@ import dev.millrace.model.Shortfall;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.WriteOrder;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.KeyMove;
@@ -77,11 +77,12 @@ final class VersionCopies {
       Bucket target = catalog.query(new CatalogQuery.GetBucket(bucket));
       shortfall = leases.shortfall(target.policy(), manifest.volumes());
       if (shortfall.isPresent() && !accepts(target, shortfall.get())) {
-        WriteOrder order =
-            new WriteOrder(bucket, key, id, content.newDataKey(), 0, false, false, false);
-        ContentReader reader = new FollowingReader(catalog, content, source, content.open(stored));
+        VersionWriteSpec writeSpec =
+            new VersionWriteSpec(bucket, key, id, content.newDataKey(), 0, false, false, false);
+        ContentReader reader =
+            new RewriteAwareReader(catalog, content, source, content.open(stored));
         Stored again =
-            writeAgain(source.with(stored.with(file.orElse(stored.file()))), reader, order);
+            writeAgain(source.with(stored.with(file.orElse(stored.file()))), reader, writeSpec);
         var commit =
             new CatalogCommand.CommitVersion(bucket, key, id, again, new Precondition.None());
         return ConditionalVersions.add(catalog, bucket, key, current, commit);
@@ -90,7 +91,7 @@ final class VersionCopies {
     var command =
         new CatalogCommand.CopyVersion(ObjectRef.of(source), bucket, key, id, file, shortfall);
     StoredVersion copy = ConditionalVersions.add(catalog, bucket, key, current, command);
-    shortfall.ifPresent(missing -> LeasedPlaces.logDegraded(bucket, id, missing));
+    shortfall.ifPresent(missing -> LeasedChunkAllocator.logDegraded(bucket, id, missing));
     return copy;
   }
 
@@ -113,7 +114,7 @@ final class VersionCopies {
     if (!Failures.tolerating(ErrorCode.UNSUPPORTED, () -> catalog.execute(command))) {
       return Optional.empty();
     }
-    shortfall.ifPresent(missing -> LeasedPlaces.logDegraded(bucket, id, missing));
+    shortfall.ifPresent(missing -> LeasedChunkAllocator.logDegraded(bucket, id, missing));
     var copy = new ObjectRef(bucket, key, Optional.of(id));
     return Optional.of(
         ObjectInfo.of(
@@ -133,9 +134,9 @@ final class VersionCopies {
       return writeAgain(
           from,
           content.open(source),
-          new WriteOrder(bucket, key, id, content.newDataKey(), 0, false, false, false));
+          new VersionWriteSpec(bucket, key, id, content.newDataKey(), 0, false, false, false));
     }
-    shortfall.ifPresent(missing -> LeasedPlaces.logDegraded(bucket, id, missing));
+    shortfall.ifPresent(missing -> LeasedChunkAllocator.logDegraded(bucket, id, missing));
     Content shared =
         new Content.Chunked(new Manifest(manifest.extents(), shortfall, OptionalLong.empty()));
     return source.with(shared).withMetadata(Map.of()).with(ObjectDetails.NONE);
@@ -157,24 +158,24 @@ final class VersionCopies {
 
   /// Rewrites a version's bytes under a new data key. If the commit later fails, the orphan sweep
   /// frees the new chunks.
-  private Stored writeAgain(StoredVersion from, ContentReader reader, WriteOrder order) {
+  private Stored writeAgain(StoredVersion from, ContentReader reader, VersionWriteSpec writeSpec) {
     Stored source = from.stored();
     LOG.info(
         "event=copy-writes-bytes bucket={} version={} bytes={}",
-        order.bucket(),
-        order.version(),
+        writeSpec.bucket(),
+        writeSpec.version(),
         source.sizeBytes());
     Stored copy =
         source
-            .with(transfer(source, reader, order))
-            .with(order.dataKey())
+            .with(transfer(source, reader, writeSpec))
+            .with(writeSpec.dataKey())
             .with(source.details().ofCopy());
-    CopySources.note(catalog, order.version(), copy, List.of(SourceRecords.Source.of(from)));
+    CopySources.note(catalog, writeSpec.version(), copy, List.of(SourceRecords.Source.of(from)));
     return copy;
   }
 
-  private Content transfer(Stored source, ContentReader reader, WriteOrder order) {
-    ContentWriter writer = content.write(order);
+  private Content transfer(Stored source, ContentReader reader, VersionWriteSpec writeSpec) {
+    ContentWriter writer = content.write(writeSpec);
     transfers.acquireUninterruptibly();
     try {
       byte[] block = new byte[Limits.FRAME_BYTES];

@@ -88,11 +88,11 @@ final class VolumeMap implements VolumeRows {
 
   /// Caches a query result. It always replaces the row that was cached before the query began, even
   /// one with a higher epoch, because epochs go backwards when the catalog is restored.
-  private synchronized void replace(Optional<Volume> before, Volume answer) {
-    if (rows.get(answer.id()).map(Row::volume).equals(before)) {
-      rows.put(answer.id(), new Row(answer, clock.nanoTime()));
+  private synchronized void replace(Optional<Volume> before, Volume response) {
+    if (rows.get(response.id()).map(Row::volume).equals(before)) {
+      rows.put(response.id(), new Row(response, clock.nanoTime()));
     } else {
-      remember(answer);
+      remember(response);
     }
   }
 

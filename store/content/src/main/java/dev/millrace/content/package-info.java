@@ -1,14 +1,14 @@
 /// Stores file content in volumes: splits it into chunks, encrypts them, sends them to all members,
-/// and reads them back with verification. In the class names here, "sealed" means encrypted.
+/// and reads them back with verification.
 ///
-/// Start with `ContentStore` and its implementation, `SealedContentStore`. `LocalFiles` and
+/// Start with `ContentStore` and its implementation, `EncryptedContentStore`. `LocalFiles` and
 /// `LocalObjects` combine it with the catalog to implement the file and S3 operations.
 ///
-/// In a write, `SealedContentWriter` fills the chunks, `LeasedPlaces` picks a volume for each, and
-/// `ChunkSender` encrypts it and stores it through `Members`. `VersionCommits` then commits the
-/// version. In a read, `SealedContentReader` requests frames from `ChunkReads`, which uses
-/// `HedgedRead` for replicas and `StripeRead` for shards. A client outside the cluster can bypass
-/// the gateway with `DirectFiles`, using a plan from `GatewayPlans`.
+/// In a write, `EncryptedContentWriter` fills the chunks, `LeasedChunkAllocator` picks a volume for
+/// each, and `ChunkSender` encrypts it and stores it through `ReplicaWriter`. `VersionCommits` then
+/// commits the version. In a read, `EncryptedContentReader` requests frames from `ChunkReads`,
+/// which uses `HedgedRead` for replicas and `StripeRead` for shards. A client outside the cluster
+/// can bypass the gateway with `DirectFiles`, using a plan from `GatewayPlans`.
 ///
 /// Two invariants must hold: unverified bytes never reach a reader, and a chunk id is never reused,
 /// because it determines the chunk's encryption key.

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Limits;
 import dev.millrace.model.Stored;
-import dev.millrace.model.WriteOrder;
+import dev.millrace.model.VersionWriteSpec;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,10 +37,10 @@ final class BoundedMemoryTest {
         int offset = i;
         puts.add(
             threads.submit(() -> {
-              WriteOrder order = site.order(true);
-              ContentWriter writer = site.store.write(order);
+              VersionWriteSpec writeSpec = site.order(true);
+              ContentWriter writer = site.store.write(writeSpec);
               writer.write(source, offset, size);
-              return Site.stored(writer.finish(true), order.dataKey());
+              return Site.stored(writer.finish(true), writeSpec.dataKey());
             }));
       }
       List<Future<Long>> gets = new ArrayList<>();

@@ -21,8 +21,8 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stripe;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.Volume;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.model.cluster.Partitions;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkFeed;
@@ -32,9 +32,9 @@ import dev.millrace.net.storage.DiskAdmission;
 import dev.millrace.net.stripe.StripeCoder;
 import dev.millrace.testkit.SampleChunks;
 import dev.millrace.testkit.TestValues;
-import dev.millrace.wire.SealedChunk;
-import dev.millrace.wire.seal.ChunkCipher;
-import dev.millrace.wire.seal.DataKey;
+import dev.millrace.wire.EncryptedChunk;
+import dev.millrace.wire.crypto.ChunkCipher;
+import dev.millrace.wire.crypto.DataKey;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
@@ -125,8 +125,8 @@ final class ChunkChainTest {
   /// A writer that has got all but the last 77 bytes.
   private ContentWriter almostWritten(StoragePolicy policy) {
     cluster.catalog.withBucket(Site.BUCKET.value(), policy);
-    WriteOrder order = cluster.files.order(PUT);
-    ContentWriter writer = cluster.content.write(order);
+    VersionWriteSpec writeSpec = cluster.files.order(PUT);
+    ContentWriter writer = cluster.content.write(writeSpec);
     writer.expect(SIZE);
     writer.write(bytes, 0, SIZE - 77);
     return writer;
@@ -136,7 +136,7 @@ final class ChunkChainTest {
     return cluster.leases.open(policy, Set.of()).volume();
   }
 
-  private static SealedChunk chunkIn(Volume volume, int plainBytes) {
+  private static EncryptedChunk chunkIn(Volume volume, int plainBytes) {
     return SampleChunks.of(new ChunkId(volume.id().value(), 7), plainBytes);
   }
 
@@ -168,10 +168,10 @@ final class ChunkChainTest {
                 Map.of(volume.members().get(1), Set.of(cut), volume.members().get(2), Set.of(cut)),
                 Set.of(),
                 Set.of()));
-    Members members = new Members(cluster.nodes);
+    ReplicaWriter replicaWriter = new ReplicaWriter(cluster.nodes);
     for (int local = 1; local <= 3; local++) {
-      SealedChunk chunk = SampleChunks.of(new ChunkId(volume.id().value(), local), SIZE);
-      assertThat(members.put(volume, chunk, PATIENT)).isEmpty();
+      EncryptedChunk chunk = SampleChunks.of(new ChunkId(volume.id().value(), local), SIZE);
+      assertThat(replicaWriter.put(volume, chunk, PATIENT)).isEmpty();
     }
     assertThat(details)
         .anyMatch(it -> it.contains("from="))
@@ -193,10 +193,10 @@ final class ChunkChainTest {
           });
     }
     Volume volume = volume(THREE);
-    Members members = new Members(cluster.nodes);
+    ReplicaWriter replicaWriter = new ReplicaWriter(cluster.nodes);
     for (int local = 1; local <= 3; local++) {
-      SealedChunk chunk = SampleChunks.of(new ChunkId(volume.id().value(), local), SIZE);
-      assertThat(members.put(volume, chunk, PATIENT)).isEmpty();
+      EncryptedChunk chunk = SampleChunks.of(new ChunkId(volume.id().value(), local), SIZE);
+      assertThat(replicaWriter.put(volume, chunk, PATIENT)).isEmpty();
     }
     assertThat(firsts).hasSize(3);
   }
@@ -235,16 +235,16 @@ final class ChunkChainTest {
   @ValueSource(ints = {1, 5 * Limits.FRAME_BYTES, SIZE, 12 * Limits.FRAME_BYTES - 1})
   void shardsThatAreStreamedEqualThoseThatAreCut(int plainBytes) {
     var policy = new StoragePolicy.Erasure(4, 2);
-    SealedChunk chunk = SampleChunks.of(new ChunkId(1, 7), plainBytes);
-    List<SealedChunk> cut = StripeCoder.cut(chunk, policy);
+    EncryptedChunk chunk = SampleChunks.of(new ChunkId(1, 7), plainBytes);
+    List<EncryptedChunk> cut = StripeCoder.cut(chunk, policy);
     for (int index = 0; index < cut.size(); index++) {
-      SealedChunk wanted = cut.get(index);
+      EncryptedChunk wanted = cut.get(index);
       new ShardFeed(new OutgoingChunk(chunk), new Stripe(policy, plainBytes), index)
           .lendWhole(shard -> {
             assertThat(shard.id()).isEqualTo(wanted.id());
             assertThat(shard.recovery()).isEqualTo(wanted.recovery());
-            assertThat(Arrays.copyOf(shard.buffer(), shard.sealedBytes()))
-                .isEqualTo(Arrays.copyOf(wanted.buffer(), wanted.sealedBytes()));
+            assertThat(Arrays.copyOf(shard.buffer(), shard.encryptedBytes()))
+                .isEqualTo(Arrays.copyOf(wanted.buffer(), wanted.encryptedBytes()));
           });
     }
   }
@@ -254,7 +254,7 @@ final class ChunkChainTest {
     Volume volume = volume(THREE);
     for (ChunkCluster.Store broken : cluster.stores) {
       broken.chunks().failNextPut(ErrorCode.IO_ERROR);
-      assertThat(new Members(cluster.nodes).put(volume, chunkIn(volume, SIZE), PATIENT))
+      assertThat(new ReplicaWriter(cluster.nodes).put(volume, chunkIn(volume, SIZE), PATIENT))
           .singleElement()
           .returns(broken.id(), MemberFailure::member)
           .returns(ErrorCode.IO_ERROR, MemberFailure::code);
@@ -273,7 +273,8 @@ final class ChunkChainTest {
           });
     }
     Volume volume = volume(THREE);
-    assertThat(new Members(cluster.nodes).put(volume, chunkIn(volume, SIZE), PATIENT)).isEmpty();
+    assertThat(new ReplicaWriter(cluster.nodes).put(volume, chunkIn(volume, SIZE), PATIENT))
+        .isEmpty();
     assertThat(requests("stream=\\d+")).isEqualTo(3);
     assertEachMemberHas(1);
   }
@@ -281,7 +282,7 @@ final class ChunkChainTest {
   @Test
   void aMemberTakesNoWrongBytesFromItsSource() {
     Volume volume = volume(THREE);
-    SealedChunk chunk = chunkIn(volume, SIZE);
+    EncryptedChunk chunk = chunkIn(volume, SIZE);
     ChunkCluster.Store source = cluster.stores.getFirst();
     source.chunks().put(SampleChunks.context(volume.epoch()), chunk);
     ChunkCluster.Store next = cluster.stores.getLast();
@@ -292,7 +293,7 @@ final class ChunkChainTest {
     assertThat(stream(volume, chunk, next.id(), source.id())).isEqualTo(ChunkFeed.Outcome.STORED);
   }
 
-  private ChunkFeed.Outcome stream(Volume volume, SealedChunk chunk, NodeId to, NodeId source) {
+  private ChunkFeed.Outcome stream(Volume volume, EncryptedChunk chunk, NodeId to, NodeId source) {
     return cluster.nodes.chunks(to).stream(
         SampleChunks.context(volume.epoch()),
         new OutgoingChunk(chunk).part(volume, 0),
@@ -318,7 +319,7 @@ final class ChunkChainTest {
   void anOldEpochIsRefusedByEachMember() {
     Volume volume = volume(THREE);
     cluster.stores.forEach(store -> store.chunks().seal(volume.id(), volume.epoch() + 1));
-    assertThat(new Members(cluster.nodes).put(volume, chunkIn(volume, SIZE), PATIENT))
+    assertThat(new ReplicaWriter(cluster.nodes).put(volume, chunkIn(volume, SIZE), PATIENT))
         .isNotEmpty()
         .allMatch(failure -> failure.code() == ErrorCode.STALE_EPOCH);
     assertEachMemberHas(0);
@@ -328,7 +329,8 @@ final class ChunkChainTest {
   void aNodeThatRefusesAStreamAsMalformedGetsTheWholeChunk() {
     Volume volume = volume(THREE);
     cluster.stores.get(1).chunks().failNextPut(ErrorCode.INVALID_ARGUMENT);
-    assertThat(new Members(cluster.nodes).put(volume, chunkIn(volume, SIZE), PATIENT)).isEmpty();
+    assertThat(new ReplicaWriter(cluster.nodes).put(volume, chunkIn(volume, SIZE), PATIENT))
+        .isEmpty();
     assertThat(requests("plain=.*")).isEqualTo(1);
     assertEachMemberHas(1);
   }
@@ -346,7 +348,8 @@ final class ChunkChainTest {
     var refusing =
         new ChunkRoutes(old.chunks(), cluster.nodes, node.view(), node.peers(), false, admission);
     serve(old, it -> (detail(it).startsWith("stream=") ? refusing : old.routes()).handle(it));
-    assertThat(new Members(cluster.nodes).put(volume, chunkIn(volume, SIZE), PATIENT)).isEmpty();
+    assertThat(new ReplicaWriter(cluster.nodes).put(volume, chunkIn(volume, SIZE), PATIENT))
+        .isEmpty();
     assertThat(requests("plain=.*")).isEqualTo(1);
     assertEachMemberHas(1);
   }
@@ -355,7 +358,8 @@ final class ChunkChainTest {
   void aChainWorksWhenItsMembersInsistOnTls() {
     try (ChunkCluster secure = new ChunkCluster(3, true)) {
       Volume volume = secure.leases.open(THREE, Set.of()).volume();
-      assertThat(new Members(secure.nodes).put(volume, chunkIn(volume, SIZE), PATIENT)).isEmpty();
+      assertThat(new ReplicaWriter(secure.nodes).put(volume, chunkIn(volume, SIZE), PATIENT))
+          .isEmpty();
       assertThat(secure.stores).allSatisfy(one -> assertThat(one.chunks().all()).hasSize(1));
     }
   }
@@ -365,25 +369,25 @@ final class ChunkChainTest {
     Volume volume = volume(THREE);
     ChunkCluster.Store broken = cluster.stores.getFirst();
     NodeId slow = cluster.stores.getLast().id();
-    Members members = new Members(cluster.nodes);
-    members
-        .times()
+    ReplicaWriter replicaWriter = new ReplicaWriter(cluster.nodes);
+    replicaWriter
+        .latencies()
         .compare(
             Clock.system().nanoTime(),
             List.of(Map.entry(broken.id(), 1L), Map.entry(slow, PATIENT)),
             false);
     List<Set<NodeId>> avoided = new ArrayList<>();
-    ChunkPlaces places =
-        new ChunkPlaces() {
+    ChunkAllocator allocator =
+        new ChunkAllocator() {
           @Override
-          public Place place(ChunkPosition position, Set<NodeId> avoid) {
+          public Placement placement(ChunkPosition position, Set<NodeId> avoid) {
             avoided.add(avoid);
             ChunkId id = new ChunkId(volume.id().value(), avoided.size());
-            return new Place(id, volume, chunkIn(volume, 1).recovery());
+            return new Placement(id, volume, chunkIn(volume, 1).recovery());
           }
 
           @Override
-          public void failed(Place place, Map<NodeId, ErrorCode> reasons) {}
+          public void failed(Placement placement, Map<NodeId, ErrorCode> reasons) {}
 
           @Override
           public Manifest manifest(List<Extent> extents) {
@@ -393,17 +397,17 @@ final class ChunkChainTest {
           @Override
           public void free(List<Extent> extents) {}
         };
-    ChunkFill fill = new ChunkFill(SealedChunk.frameCount(SIZE));
+    ChunkFill fill = new ChunkFill(EncryptedChunk.frameCount(SIZE));
     fill.grewTo(fill.frames());
     broken.chunks().failNextPut(ErrorCode.IO_ERROR);
     var sized =
         new ChunkSender.SizedChunk(
-            new byte[SealedChunk.sealedLength(SIZE)],
+            new byte[EncryptedChunk.encryptedLength(SIZE)],
             DataKey.of(new byte[32]),
             new ChunkPosition(0, 0, SIZE, true, true),
             fill,
             false);
-    var _ = new ChunkSender(places, members).send(sized);
+    var _ = new ChunkSender(allocator, replicaWriter).send(sized);
     assertThat(avoided).startsWith(Set.of(slow));
     assertThat(avoided.getLast()).contains(broken.id()).doesNotContain(slow);
   }
@@ -414,7 +418,7 @@ final class ChunkChainTest {
     Volume volume = volume(THREE);
     ChunkCluster.Store store = cluster.stores.getFirst();
     ChunkService chunks = cluster.nodes.chunks(store.id());
-    SealedChunk chunk = chunkIn(volume, Limits.CHUNK_BYTES);
+    EncryptedChunk chunk = chunkIn(volume, Limits.CHUNK_BYTES);
     chunks.put(SampleChunks.context(volume.epoch()), chunkIn(volume, 1)); // Fetches the keys.
     store.chunks().lose(chunk.id());
     ChunkContext context =
@@ -438,9 +442,9 @@ final class ChunkChainTest {
     NodeId member = volume.members().getFirst();
     ChunkService chunks = cluster.nodes.chunks(member);
     chunks.put(SampleChunks.context(volume.epoch()), chunkIn(volume, 1)); // Fetches the keys.
-    SealedChunk chunk = SampleChunks.of(new ChunkId(volume.id().value(), 8), SIZE);
+    EncryptedChunk chunk = SampleChunks.of(new ChunkId(volume.id().value(), 8), SIZE);
     var cipher = new ChunkCipher(DataKey.of(new byte[32]), chunk.id(), SIZE);
-    ChunkFill fill = new ChunkFill(SealedChunk.frameCount(SIZE));
+    ChunkFill fill = new ChunkFill(EncryptedChunk.frameCount(SIZE));
     ChunkFeed feed = new OutgoingChunk(chunk, fill, cipher).part(volume, 0);
     ChunkContext context =
         cluster.nodes.context(member, volume.epoch(), TimeUnit.MILLISECONDS.toNanos(1800));

@@ -17,14 +17,14 @@ import dev.millrace.model.cluster.Role;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.ClusterView;
+import dev.millrace.net.LeadershipTerm;
 import dev.millrace.net.LostChunks;
 import dev.millrace.net.Registration;
-import dev.millrace.net.Term;
 import dev.millrace.net.VolumeService;
 import dev.millrace.net.storage.ChunkRoutes;
 import dev.millrace.net.storage.ClusterStorageNodes;
 import dev.millrace.net.storage.DiskAdmission;
-import dev.millrace.net.storage.LeaseDuty;
+import dev.millrace.net.storage.LeaseAndTokenService;
 import dev.millrace.net.storage.RemoteLeases;
 import dev.millrace.net.storage.TokenSecret;
 import dev.millrace.testkit.LoopbackCluster;
@@ -55,7 +55,7 @@ public final class ChunkCluster implements AutoCloseable {
 
   private record FixedTerm(
       long lineage, long number, Catalog catalog, long appliedIndex, long appliedMillis)
-      implements Term {
+      implements LeadershipTerm {
     @Override
     public void confirm() {}
   }
@@ -71,8 +71,8 @@ public final class ChunkCluster implements AutoCloseable {
   public final IdSource ids = new IdSource(Clock.system(), new SecureRandom());
   public final RemoteLeases leases =
       new RemoteLeases(gateway.view(), gateway.peers(), Clock.system());
-  public final SealedContentStore content =
-      new SealedContentStore(
+  public final EncryptedContentStore content =
+      new EncryptedContentStore(
           catalog,
           nodes,
           leases,
@@ -138,7 +138,7 @@ public final class ChunkCluster implements AutoCloseable {
   void lead(long lineage) {
     duty.close();
     duty =
-        new LeaseDuty(
+        new LeaseAndTokenService(
             new FixedTerm(lineage, 1, catalog, 0, LOG_MILLIS),
             master.view(),
             volumes,

@@ -18,9 +18,9 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Precondition;
@@ -57,16 +57,16 @@ final class ChunkRewriterTest {
 
   /// Two small chunks, as a job's answer has them.
   private Stored store() {
-    WriteOrder order = site.order(false);
+    VersionWriteSpec writeSpec = site.order(false);
     List<Manifest> parts = new ArrayList<>();
     for (int at = 0; at < bytes.length; at += CHUNK_BYTES) {
       byte[] part = Arrays.copyOfRange(bytes, at, at + CHUNK_BYTES);
       parts.add(
-          ((Content.Chunked) site.write(order, part, new SplittableRandom(1)).content())
+          ((Content.Chunked) site.write(writeSpec, part, new SplittableRandom(1)).content())
               .manifest());
     }
     Content content = new Content.Chunked(Manifest.concatenation(parts));
-    return Stored.plain(bytes.length, "etag", content, order.dataKey(), Optional.empty());
+    return Stored.plain(bytes.length, "etag", content, writeSpec.dataKey(), Optional.empty());
   }
 
   private StoredVersion commit(BucketName bucket, Stored stored) {
@@ -135,7 +135,7 @@ final class ChunkRewriterTest {
     Stored stored = store();
     StoredVersion version = commit(Site.BUCKET, stored);
     ContentReader reader =
-        new FollowingReader(site.catalog, site.store, version, site.open(stored));
+        new RewriteAwareReader(site.catalog, site.store, version, site.open(stored));
 
     convert(stored);
     ChunkId second = manifest(stored).chunks().getLast();
@@ -161,6 +161,6 @@ final class ChunkRewriterTest {
     assertThat(manifest(now(older)).volumes()).allMatch(id -> row(id).policy().equals(STRIPES));
     assertFails(
         ErrorCode.CORRUPT_DATA,
-        () -> read(new FollowingReader(site.catalog, site.store, newer, site.open(damaged))));
+        () -> read(new RewriteAwareReader(site.catalog, site.store, newer, site.open(damaged))));
   }
 }

@@ -30,7 +30,7 @@ import dev.millrace.net.storage.Grants;
 import dev.millrace.net.storage.RemoteChunks;
 import dev.millrace.testkit.SampleChunks;
 import dev.millrace.wire.ChunkBatch;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.access.Access;
 import dev.millrace.wire.access.Access.Operation;
 import dev.millrace.wire.access.Grant;
@@ -54,7 +54,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 final class ChunkRoutesTest {
   private static final VolumeId VOLUME = new VolumeId(1);
-  private static final SealedChunk CHUNK = SampleChunks.of(new ChunkId(1, 42), 5000);
+  private static final EncryptedChunk CHUNK = SampleChunks.of(new ChunkId(1, 42), 5000);
 
   private final ChunkCluster cluster = new ChunkCluster(2, false);
   private final ChunkCluster.Store store = cluster.stores.getFirst();
@@ -344,7 +344,7 @@ final class ChunkRoutesTest {
 
   @Test
   void withoutMemoryALargePutIsToldToComeAgain() {
-    SealedChunk large = SampleChunks.of(new ChunkId(1, 7), Limits.CHUNK_BYTES);
+    EncryptedChunk large = SampleChunks.of(new ChunkId(1, 7), Limits.CHUNK_BYTES);
     List<byte[]> taken = List.of(store.pool().acquire(64), store.pool().acquire(64));
     assertFails(ErrorCode.BUSY, () -> remote.put(context, large));
     remote.put(context, CHUNK);

@@ -31,7 +31,7 @@ import dev.millrace.net.storage.RemoteLeases;
 import dev.millrace.testkit.MemoryChunks;
 import dev.millrace.testkit.SampleChunks;
 import dev.millrace.testkit.SettableClock;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
@@ -151,7 +151,7 @@ final class ClusterFilesTest {
     assertThat(stats.bytesByNode()).hasSize(2);
     assertThat(mostLent).hasValueGreaterThan(4L * BufferPool.Size.MEDIUM.bytes());
     assertThat(stats.bytesByNode().values().stream().mapToLong(Long::longValue).sum())
-        .isEqualTo(SealedChunk.sealedLength(bytes.length));
+        .isEqualTo(EncryptedChunk.encryptedLength(bytes.length));
   }
 
   @Test
@@ -175,9 +175,9 @@ final class ClusterFilesTest {
 
   @Test
   void aWriterAsksForAnotherVolumeAfterEachRun() {
-    ChunkPlaces places = cluster.content.places(cluster.files.order(PUT));
+    ChunkAllocator allocator = cluster.content.allocator(cluster.files.order(PUT));
     for (int i = 0; i < 17; i++) {
-      places.place(
+      allocator.placement(
           new ChunkPosition(i, (long) i * Limits.CHUNK_BYTES, Limits.CHUNK_BYTES, false, false),
           Set.of());
       assertThat(cluster.volumes.asked).hasValue(1 + i / 8);
@@ -242,10 +242,11 @@ final class ClusterFilesTest {
 
   @Test
   void aWriterEndsOnlyWhileItsChunksHaveACopy() {
-    ChunkPlaces places = cluster.content.places(cluster.files.order(PUT));
-    ChunkPlaces.Place place = places.place(new ChunkPosition(0, 0, 1, false, false), Set.of());
-    Volume volume = place.volume();
-    List<Extent> extents = List.of(new Extent(place.id(), 1), new Extent(new ChunkId(1, 1), 1));
+    ChunkAllocator allocator = cluster.content.allocator(cluster.files.order(PUT));
+    ChunkAllocator.Placement placement =
+        allocator.placement(new ChunkPosition(0, 0, 1, false, false), Set.of());
+    Volume volume = placement.volume();
+    List<Extent> extents = List.of(new Extent(placement.id(), 1), new Extent(new ChunkId(1, 1), 1));
     // The volume has moved since its lease, and only its new member has the chunk.
     MemoryChunks heir =
         cluster.stores.stream()
@@ -254,9 +255,9 @@ final class ClusterFilesTest {
             .orElseThrow()
             .chunks();
     heir.open(volume.id(), 1);
-    heir.put(SampleChunks.context(1), SampleChunks.of(place.id(), 1));
+    heir.put(SampleChunks.context(1), SampleChunks.of(placement.id(), 1));
     cluster.catalog.repoint(volume.id(), List.of(volume.members().getFirst(), heir.node()));
-    assertThat(places.manifest(extents).extents()).isEqualTo(extents);
+    assertThat(allocator.manifest(extents).extents()).isEqualTo(extents);
 
     MemoryChunks stayer =
         cluster.stores.stream()
@@ -272,10 +273,10 @@ final class ClusterFilesTest {
         heir.recover();
       }
     });
-    assertThat(places.manifest(extents).extents()).isEqualTo(extents);
+    assertThat(allocator.manifest(extents).extents()).isEqualTo(extents);
 
     heir.wipe();
-    assertFails(ErrorCode.CHUNK_GONE, () -> places.manifest(extents));
+    assertFails(ErrorCode.CHUNK_GONE, () -> allocator.manifest(extents));
   }
 
   @Test

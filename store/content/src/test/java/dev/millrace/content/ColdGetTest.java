@@ -17,9 +17,9 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.Volume;
 import dev.millrace.model.WrappedKey;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Precondition;
@@ -53,15 +53,15 @@ final class ColdGetTest {
   private final ChunkCluster cluster = new ChunkCluster(VOLUMES, false);
   private final byte[] bytes = Site.bytes(1, VOLUMES * PIECE_BYTES);
   private final VersionId version = new VersionId(cluster.ids.timeOrdered());
-  private final SealedContentStore store =
-      new SealedContentStore(
+  private final EncryptedContentStore store =
+      new EncryptedContentStore(
           cluster.catalog,
           cluster.nodes,
           cluster.leases,
           TestKeys.ring(),
           cluster.ids,
           Clock.system(),
-          SealedContentStore.newPool());
+          EncryptedContentStore.newPool());
   private final LocalFiles files =
       new LocalFiles(cluster.catalog, store, cluster.leases, cluster.ids, _ -> {});
   private final List<CatalogQuery<?>> asked = new CopyOnWriteArrayList<>();
@@ -77,7 +77,7 @@ final class ColdGetTest {
     public <R> R query(CatalogQuery<R> query) {
       if (query instanceof CatalogQuery.LocateVersion locate) {
         var get = new CatalogQuery.GetVersion(locate.ref());
-        return CallCodec.readAnswer(query, CallCodec.answer(get, catalog.query(get)));
+        return CallCodec.readResponse(query, CallCodec.response(get, catalog.query(get)));
       }
       return catalog.query(query);
     }
@@ -95,7 +95,8 @@ final class ColdGetTest {
       BucketName bucket =
           cluster.catalog.withBucket("copies-" + i, new StoragePolicy.Replicated(i + 1)).name();
       ContentWriter writer =
-          cluster.content.write(new WriteOrder(bucket, KEY, version, key, i, false, false, false));
+          cluster.content.write(
+              new VersionWriteSpec(bucket, KEY, version, key, i, false, false, false));
       writer.write(bytes, i * PIECE_BYTES, PIECE_BYTES);
       pieces.add(((Content.Chunked) writer.finish(i == VOLUMES - 1).content()).manifest());
     }
@@ -199,7 +200,7 @@ final class ColdGetTest {
   void aGetThatLastsLongDoesNotReadItsRowsAgain() {
     SettableClock clock = new SettableClock(0);
     ContentStore timed =
-        new SealedContentStore(
+        new EncryptedContentStore(
             cluster.catalog,
             cluster.nodes,
             cluster.leases,

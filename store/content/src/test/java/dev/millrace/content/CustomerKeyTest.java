@@ -30,7 +30,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class CustomerKeyTest {
-  /// The refusals at the front doors are a courtesy. This is what holds without them.
+  /// The refusals at the frontends are a courtesy. This is what holds without them.
   @Test
   void theMasterKeyAndTheRowDoNotOpenTheBytes() {
     var catalog = new MemoryCatalog(Clock.system());
@@ -41,14 +41,14 @@ final class CustomerKeyTest {
     Bytes key = Bytes.copyOf(new byte[32]);
     byte[] bytes = "secret".repeat(1000).getBytes(UTF_8);
     var content =
-        new SealedContentStore(
+        new EncryptedContentStore(
             catalog,
             nodes,
             leases,
             TestKeys.ring(),
             ids,
             Clock.system(),
-            SealedContentStore.newPool());
+            EncryptedContentStore.newPool());
     var files = new LocalFiles(catalog, content, leases, ids, _ -> {});
     ObjectInfo info =
         files

@@ -7,7 +7,7 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Id128;
 import dev.millrace.content.erased.ErasedList;
-import dev.millrace.content.erased.Marks;
+import dev.millrace.content.erased.ErasureHashes;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
@@ -23,8 +23,8 @@ import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.TestKeys;
-import dev.millrace.wire.seal.DataKey;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.DataKey;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -64,16 +64,16 @@ final class ErasedListTest {
             Stored.plain(0, "e", stored.content(), stored.key(), Optional.of(new JobId(ID))));
     assertThat(
             List.of(
-                Marks.version(version.id()),
-                Marks.job(new JobId(ID)),
-                Marks.name(BED),
-                Marks.spared(ID),
-                Marks.localInput(new ContentTag(3, "e")),
-                Marks.storage(version, keys),
-                Marks.parts(version, keys),
-                Marks.storage(result, keys),
-                Marks.moved(version.id()),
-                Marks.withMixed(7)))
+                ErasureHashes.version(version.id()),
+                ErasureHashes.job(new JobId(ID)),
+                ErasureHashes.name(BED),
+                ErasureHashes.exemption(ID),
+                ErasureHashes.localInput(new ContentTag(3, "e")),
+                ErasureHashes.storage(version, keys),
+                ErasureHashes.parts(version, keys),
+                ErasureHashes.storage(result, keys),
+                ErasureHashes.moved(version.id()),
+                ErasureHashes.withMixed(7)))
         .map(Id128::toString)
         .containsExactly(
             "00f476cbd295eb811c7940b33c1d004a",
@@ -138,13 +138,13 @@ final class ErasedListTest {
 
   @Test
   void aNameIsCoveredUpToItsErasureAndOnlyInEarlierCatalogs() {
-    var list = new ErasedList(Map.of(Marks.name(BED), 7L));
+    var list = new ErasedList(Map.of(ErasureHashes.name(BED), 7L));
     var file = new KeyScope(BED.bucket(), "bed/night/a");
     assertThat(list.coversName(file, 7)).isTrue();
     assertThat(list.coversName(file, 8)).isFalse();
     assertThat(list.coversName(new KeyScope(BED.bucket(), "bed2/a"), 7)).isFalse();
     assertThat(list.since(list).isEmpty()).isTrue();
-    assertThat(list.since(new ErasedList(Map.of(Marks.name(BED), 6L))).coversName(file, 7))
+    assertThat(list.since(new ErasedList(Map.of(ErasureHashes.name(BED), 6L))).coversName(file, 7))
         .isTrue();
   }
 }

@@ -10,10 +10,10 @@ import org.junit.jupiter.api.Test;
 final class HedgeBudgetTest {
   private static final NodeId SLOW = new NodeId(new Id128(1, 1));
   private static final NodeId SUSPECT = new NodeId(new Id128(2, 2));
-  private static final long LATE = ReadOrder.SHORTEST_HEDGE_NANOS;
+  private static final long LATE = ReplicaSelector.SHORTEST_HEDGE_NANOS;
 
-  private final ReadOrder order =
-      new ReadOrder(node ->
+  private final ReplicaSelector replicaSelector =
+      new ReplicaSelector(node ->
           node.equals(SUSPECT)
               ? StorageNodes.Reachability.SILENT
               : StorageNodes.Reachability.NETWORK);
@@ -22,19 +22,19 @@ final class HedgeBudgetTest {
   void whenAllRequestsAreLateOnlyOneInTwentyIsHedged() {
     int hedges = 0;
     for (int i = 0; i < 1000; i++) {
-      hedges += order.takeHedge(SLOW, LATE) ? 1 : 0;
-      order.answered(SLOW, LATE);
+      hedges += replicaSelector.takeHedge(SLOW, LATE) ? 1 : 0;
+      replicaSelector.recordResponse(SLOW, LATE);
     }
-    assertThat(hedges).isBetween(50, 50 + ReadOrder.SAVED_HEDGES);
+    assertThat(hedges).isBetween(50, 50 + ReplicaSelector.SAVED_HEDGES);
   }
 
   @Test
   void aNodeThatHangsIsPassedOverAlsoWithoutABudget() {
-    for (int i = 0; i < ReadOrder.SAVED_HEDGES; i++) {
-      assertThat(order.takeHedge(SLOW, LATE)).isTrue();
+    for (int i = 0; i < ReplicaSelector.SAVED_HEDGES; i++) {
+      assertThat(replicaSelector.takeHedge(SLOW, LATE)).isTrue();
     }
-    assertThat(order.takeHedge(SLOW, LATE)).isFalse();
-    assertThat(order.takeHedge(SLOW, ReadOrder.OVERDUE_NANOS)).isTrue();
-    assertThat(order.takeHedge(SUSPECT, 0)).isTrue();
+    assertThat(replicaSelector.takeHedge(SLOW, LATE)).isFalse();
+    assertThat(replicaSelector.takeHedge(SLOW, ReplicaSelector.OVERDUE_NANOS)).isTrue();
+    assertThat(replicaSelector.takeHedge(SUSPECT, 0)).isTrue();
   }
 }

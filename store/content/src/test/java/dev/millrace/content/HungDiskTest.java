@@ -15,9 +15,9 @@ import dev.millrace.net.BufferPool;
 import dev.millrace.net.ChunkService;
 import dev.millrace.net.storage.ChunkRoutes;
 import dev.millrace.net.storage.DiskAdmission;
-import dev.millrace.net.storage.OwnChunks;
+import dev.millrace.net.storage.LocalChunks;
 import dev.millrace.testkit.SampleChunks;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -61,7 +61,7 @@ final class HungDiskTest {
       try (ExecutorService callers = Executors.newThreadPerTaskExecutor(Thread::new)) {
         try {
           for (int i = 1; i <= PUTS; i++) {
-            SealedChunk chunk = SampleChunks.of(new ChunkId(1, i), 5000);
+            EncryptedChunk chunk = SampleChunks.of(new ChunkId(1, i), 5000);
             callers.execute(() -> remote.put(SampleChunks.context(1), chunk));
           }
           assertThat(arrived.tryAcquire(PUTS, 30, TimeUnit.SECONDS)).isTrue();
@@ -91,7 +91,7 @@ final class HungDiskTest {
               store.chunks(), cluster.nodes, node.view(), node.peers(), false, admission);
       node.port().serveChunks(routes);
       ChunkService remote = cluster.nodes.chunks(store.id());
-      ChunkService own = new OwnChunks(store.chunks(), admission);
+      ChunkService own = new LocalChunks(store.chunks(), admission);
       store.chunks().open(new VolumeId(1), 1);
       store.chunks().open(new VolumeId(2), 1);
       store
@@ -121,7 +121,7 @@ final class HungDiskTest {
     }
   }
 
-  private static SealedChunk largeChunk(int volume, int local) {
+  private static EncryptedChunk largeChunk(int volume, int local) {
     return SampleChunks.of(new ChunkId(volume, local), Limits.CHUNK_BYTES);
   }
 

@@ -61,7 +61,7 @@ final class LocalFilesTest {
   private final MemoryCatalog catalog = new MemoryCatalog(Clock.system());
   private final MemoryNodes nodes = new MemoryNodes(2);
   private final IdSource ids = new IdSource(Clock.system(), new SecureRandom());
-  private SealedContentStore content;
+  private EncryptedContentStore content;
   private Files files;
 
   @BeforeEach
@@ -69,7 +69,7 @@ final class LocalFilesTest {
     VolumeLeases leases =
         new OpenVolumes(catalog, nodes.volumes(), LostChunks.NONE, new SecureRandom());
     content =
-        new SealedContentStore(
+        new EncryptedContentStore(
             catalog, nodes, leases, TestKeys.ring(), ids, Clock.system(), new BufferPool(32 << 20));
     files = new LocalFiles(catalog, content, leases, ids, _ -> {});
     files.createBucket(BUCKET, Optional.empty());

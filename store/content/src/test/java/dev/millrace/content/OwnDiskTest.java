@@ -13,10 +13,10 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.storage.ClusterStorageNodes;
 import dev.millrace.net.storage.DiskAdmission;
-import dev.millrace.net.storage.OwnChunks;
+import dev.millrace.net.storage.LocalChunks;
 import dev.millrace.testkit.MemoryChunks;
 import dev.millrace.testkit.SampleChunks;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -40,9 +40,9 @@ final class OwnDiskTest {
           cluster.gateway.view(),
           cluster.gateway.peers(),
           cluster.gateway.connections(),
-          Optional.of(new OwnChunks(disk, new DiskAdmission(pool, (_, _) -> Optional.empty()))),
+          Optional.of(new LocalChunks(disk, new DiskAdmission(pool, (_, _) -> Optional.empty()))),
           false);
-  private final SealedChunk chunk = SampleChunks.of(new ChunkId(1, 42), 5000);
+  private final EncryptedChunk chunk = SampleChunks.of(new ChunkId(1, 42), 5000);
   private final CountDownLatch hang = new CountDownLatch(1);
 
   @BeforeEach
@@ -67,7 +67,7 @@ final class OwnDiskTest {
   void aWriteEndsAtItsDeadlineAsAtAnyNode() {
     disk.beforePut(_ -> Waits.uninterrupted(hang::await));
     assertThat(
-            new Members(nodes)
+            new ReplicaWriter(nodes)
                 .put(volumeAt(disk.node()), chunk, TimeUnit.MILLISECONDS.toNanos(100)))
         .singleElement()
         .returns(ErrorCode.TIMEOUT, MemberFailure::code)
@@ -76,17 +76,17 @@ final class OwnDiskTest {
 
   @Test
   void aMemberThatWasSlowGetsMoreTime() {
-    Members members = new Members(nodes);
+    ReplicaWriter replicaWriter = new ReplicaWriter(nodes);
     Volume volume = volumeAt(disk.node());
     disk.beforePut(_ -> Waits.pause("slow disk", Duration.ofSeconds(1)));
-    assertThat(members.put(volume, chunk, TimeUnit.MINUTES.toNanos(1))).isEmpty();
+    assertThat(replicaWriter.put(volume, chunk, TimeUnit.MINUTES.toNanos(1))).isEmpty();
     disk.beforePut(_ -> {});
-    assertThat(members.put(volume, chunk, 0)).isEmpty();
+    assertThat(replicaWriter.put(volume, chunk, 0)).isEmpty();
   }
 
   @Test
   void aWriteThatWasGivenUpKeepsItsOwnBytesUntilItEnds() {
-    byte[] sealed = Arrays.copyOf(chunk.buffer(), chunk.sealedBytes());
+    byte[] encrypted = Arrays.copyOf(chunk.buffer(), chunk.encryptedBytes());
     Thread caller = Thread.currentThread();
     disk.beforePut(_ -> {
       caller.interrupt();
@@ -103,7 +103,7 @@ final class OwnDiskTest {
     hang.countDown();
     assertThat(pool.acquire(BufferPool.Size.SMALL, Duration.ofMinutes(1))).isPresent();
     assertThat(disk.readWhole(SampleChunks.context(1), chunk.id()).orElseThrow().buffer())
-        .isEqualTo(sealed);
+        .isEqualTo(encrypted);
   }
 
   @Test
@@ -111,18 +111,18 @@ final class OwnDiskTest {
     Volume volume = volumeAt(other.node(), disk.node());
     other.put(SampleChunks.context(1), chunk);
     disk.beforeRead(_ -> Waits.uninterrupted(hang::await));
-    byte[] target = new byte[SealedChunk.SEALED_FRAME_BYTES];
+    byte[] target = new byte[EncryptedChunk.ENCRYPTED_FRAME_BYTES];
     ReadTally tally = new ReadTally();
-    ChunkReads.Wanted wanted =
-        new ChunkReads.Wanted(
+    ChunkReads.ReadRequest request =
+        new ChunkReads.ReadRequest(
             new ChunkReads.Run(chunk.id(), chunk.plainBytes(), 0, 1), target, _ -> {}, tally);
     HedgedRead read =
         new HedgedRead(
-            nodes, new ReadOrder(nodes::reach), pool, wanted, TimeUnit.MINUTES.toNanos(1));
+            nodes, new ReplicaSelector(nodes::reach), pool, request, TimeUnit.MINUTES.toNanos(1));
 
     assertThat(read.from(volume)).isTrue();
     assertThat(read.failures()).isEmpty();
     assertThat(tally.stats().hedges()).isOne();
-    assertThat(target).startsWith(Arrays.copyOf(chunk.buffer(), chunk.sealedBytes()));
+    assertThat(target).startsWith(Arrays.copyOf(chunk.buffer(), chunk.encryptedBytes()));
   }
 }

@@ -17,7 +17,7 @@ import dev.millrace.model.VolumeId;
 import dev.millrace.net.BufferPool;
 import dev.millrace.testkit.SampleChunks;
 import dev.millrace.testkit.SettableClock;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.access.Access;
 import dev.millrace.wire.access.ChunkToken;
 import dev.millrace.wire.access.Grant;
@@ -132,10 +132,10 @@ final class RenewalTest {
     put(); // The nodes have that day's key afterwards.
     ReadTally tally = new ReadTally();
     reads.read(
-        new ChunkReads.Wanted(
+        new ChunkReads.ReadRequest(
             new ChunkReads.Run(
                 plan.extents().getFirst().chunk(), plan.extents().getFirst().lengthBytes(), 0, 1),
-            new byte[SealedChunk.SEALED_FRAME_BYTES],
+            new byte[EncryptedChunk.ENCRYPTED_FRAME_BYTES],
             _ -> {},
             tally));
     assertThat(tally.stats().bytesByNode()).hasSize(1);

@@ -7,11 +7,11 @@ import dev.millrace.content.ContentWriter.Written;
 import dev.millrace.model.Content;
 import dev.millrace.model.Extent;
 import dev.millrace.model.Stored;
-import dev.millrace.model.WriteOrder;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.testkit.SampleChunks;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.seal.RecoveryCodec;
-import dev.millrace.wire.seal.RecoveryHeader;
+import dev.millrace.wire.crypto.RecoveryCodec;
+import dev.millrace.wire.crypto.RecoveryHeader;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -47,37 +47,38 @@ final class RoundTripTest {
   @Test
   void chunksAreFullAndSayWhereTheyBelong() {
     Site site = Site.single();
-    WriteOrder order = site.order(true);
-    Written written = site.write(order, Site.bytes(1, 2 * CHUNK + 5), new SplittableRandom(3));
+    VersionWriteSpec writeSpec = site.order(true);
+    Written written = site.write(writeSpec, Site.bytes(1, 2 * CHUNK + 5), new SplittableRandom(3));
     List<Extent> extents = ((Content.Chunked) written.content()).manifest().extents();
     assertThat(extents).extracting(Extent::lengthBytes).containsExactly(CHUNK, CHUNK, 5);
     RecoveryCodec codec = new RecoveryCodec(site.keys);
     for (int i = 0; i < 3; i++) {
       ChunkInfo info =
           site.nodes.node(1).stat(SampleChunks.context(1), extents.get(i).chunk()).orElseThrow();
-      assertThat(codec.open(info.id(), info.recovery()))
+      assertThat(codec.decrypt(info.id(), info.recovery()))
           .isEqualTo(
               new RecoveryHeader(
-                  order.bucket(),
-                  order.key(),
-                  order.version(),
+                  writeSpec.bucket(),
+                  writeSpec.key(),
+                  writeSpec.version(),
                   0,
                   i,
                   (long) i * CHUNK,
                   i == 2,
                   i == 2,
-                  order.dataKey()));
+                  writeSpec.dataKey()));
     }
   }
 
   @Test
   void aWholeChunkThatEndsThePieceKnowsIt() {
     Site site = Site.single();
-    WriteOrder order = site.order(true);
-    Written written = site.write(order, Site.bytes(1, CHUNK), new SplittableRandom(3));
+    VersionWriteSpec writeSpec = site.order(true);
+    Written written = site.write(writeSpec, Site.bytes(1, CHUNK), new SplittableRandom(3));
     Extent only = ((Content.Chunked) written.content()).manifest().extents().getFirst();
     ChunkInfo info = site.nodes.node(1).stat(SampleChunks.context(1), only.chunk()).orElseThrow();
-    assertThat(new RecoveryCodec(site.keys).open(info.id(), info.recovery()).lastExtent()).isTrue();
+    assertThat(new RecoveryCodec(site.keys).decrypt(info.id(), info.recovery()).lastExtent())
+        .isTrue();
   }
 
   @Test
@@ -93,10 +94,10 @@ final class RoundTripTest {
     byte[] zeros = new byte[FRAME];
     Stored stored = site.store(zeros);
     Extent only = ((Content.Chunked) stored.content()).manifest().extents().getFirst();
-    byte[] sealed = new byte[FRAME + 16];
-    site.nodes.node(1).read(SampleChunks.context(1), only.chunk(), 0, 1, sealed);
+    byte[] encrypted = new byte[FRAME + 16];
+    site.nodes.node(1).read(SampleChunks.context(1), only.chunk(), 0, 1, encrypted);
     int zerosLeft = 0;
-    for (byte b : sealed) {
+    for (byte b : encrypted) {
       zerosLeft += b == 0 ? 1 : 0;
     }
     assertThat(zerosLeft).isLessThan(FRAME / 64);

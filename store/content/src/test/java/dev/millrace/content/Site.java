@@ -11,14 +11,14 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.WrappedKey;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.LostChunks;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.MemoryNodes;
 import dev.millrace.testkit.TestKeys;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -32,13 +32,13 @@ final class Site {
   final MemoryCatalog catalog = new MemoryCatalog(Clock.system());
   final MemoryNodes nodes;
   final MasterKeys keys;
-  final SealedContentStore store;
+  final EncryptedContentStore store;
 
   Site(MemoryNodes nodes, StoragePolicy policy) {
     this.nodes = nodes;
     this.keys = TestKeys.ring();
     this.store =
-        new SealedContentStore(
+        new EncryptedContentStore(
             catalog,
             nodes,
             new OpenVolumes(catalog, nodes.volumes(), LostChunks.NONE, new SecureRandom()),
@@ -53,8 +53,8 @@ final class Site {
     return new Site(new MemoryNodes(1), new StoragePolicy.Replicated(1));
   }
 
-  WriteOrder order(boolean allowInline) {
-    return new WriteOrder(
+  VersionWriteSpec order(boolean allowInline) {
+    return new VersionWriteSpec(
         BUCKET,
         new ObjectKey("key"),
         new VersionId(new Id128(1, 2)),
@@ -66,8 +66,8 @@ final class Site {
   }
 
   /// Writes the bytes in parts of random sizes.
-  Written write(WriteOrder order, byte[] bytes, RandomGenerator random) {
-    ContentWriter writer = store.write(order);
+  Written write(VersionWriteSpec writeSpec, byte[] bytes, RandomGenerator random) {
+    ContentWriter writer = store.write(writeSpec);
     try {
       for (int at = 0; at < bytes.length; ) {
         int part = Math.min(bytes.length - at, 1 + random.nextInt(random.nextInt(1, 3_000_000)));
@@ -82,8 +82,8 @@ final class Site {
   }
 
   Stored store(byte[] bytes) {
-    WriteOrder order = order(false);
-    return stored(write(order, bytes, new SplittableRandom(1)), order.dataKey());
+    VersionWriteSpec writeSpec = order(false);
+    return stored(write(writeSpec, bytes, new SplittableRandom(1)), writeSpec.dataKey());
   }
 
   static Stored stored(Written written, WrappedKey key) {

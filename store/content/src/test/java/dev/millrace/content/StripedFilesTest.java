@@ -16,7 +16,7 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.testkit.MemoryChunks;
 import dev.millrace.testkit.MemoryNodes;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.Inventory;
 import dev.millrace.wire.volume.VolumePart;
@@ -94,7 +94,7 @@ final class StripedFilesTest {
             .flatMap(node -> node.inventory().volumes().values().stream())
             .mapToLong(Inventory.Holding::bytes)
             .sum();
-    assertThat(storedBytes).isEqualTo(SealedChunk.sealedLength(bytes.length) * 3L / 2);
+    assertThat(storedBytes).isEqualTo(EncryptedChunk.encryptedLength(bytes.length) * 3L / 2);
     site.open(stored).transferTo(0, bytes.length, OutputStream.nullOutputStream());
     assertThat(IntStream.range(0, 6).mapToLong(position -> member(stored, position).framesRead()))
         .containsExactly(17L, 17L, 17L, 17L, 0L, 0L);

@@ -18,12 +18,12 @@ final class Allocation {
     long end = offset + length;
     int action = mode & ~FALLOC_FL_KEEP_SIZE;
     if (action != FALLOC_FL_PUNCH_HOLE && end - sizeBytes > freeBytes.getAsLong()) {
-      throw Errno.ENOSPC.refusal();
+      throw Errno.ENOSPC.errnoException();
     }
     if (action == FALLOC_FL_PUNCH_HOLE || action == FALLOC_FL_ZERO_RANGE) {
       writeZeros(file, offset, Math.min(end, sizeBytes));
     } else if (action != 0) {
-      throw Errno.ENOTSUP.refusal();
+      throw Errno.ENOTSUP.errnoException();
     }
     if ((mode & FALLOC_FL_KEEP_SIZE) == 0 && end > sizeBytes) {
       file.resize(end);

@@ -129,7 +129,7 @@ public final class BlockCache {
 
   /// Completes a pending block with either its bytes or a failure. Later calls for the same block
   /// are ignored.
-  private synchronized void settle(
+  private synchronized void complete(
       Block block, byte @Nullable [] bytes, @Nullable RuntimeException failure) {
     if (block.settled.getCount() == 0) {
       return;
@@ -271,7 +271,7 @@ public final class BlockCache {
       } finally {
         for (Block block : run) {
           if (block.settled.getCount() > 0) {
-            settle(block, null, failure == null ? endedEarly() : failure);
+            complete(block, null, failure == null ? endedEarly() : failure);
           }
         }
       }
@@ -319,7 +319,7 @@ public final class BlockCache {
         filled += count;
         bytes = target;
         if (filled == block.length) {
-          settle(left.removeFirst(), target, null);
+          complete(left.removeFirst(), target, null);
           bytes = null;
           filled = 0;
         }

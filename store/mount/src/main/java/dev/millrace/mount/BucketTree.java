@@ -57,7 +57,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
   private final Deadline deadline;
   private final StoredFolder store;
   private final OpenFile.Parts parts;
-  private final Lookups lookups;
+  private final LookupCache lookupCache;
   private final LocalNames local = new LocalNames();
   private final FolderTimes times;
   private volatile Consumer<String> creations = _ -> {};
@@ -79,14 +79,15 @@ public final class BucketTree implements FileTree, AutoCloseable {
     this.deadline = new Deadline(silence, clock);
     IdSource ids = new IdSource(clock, new SecureRandom());
     this.store = new StoredFolder(files, bucket, prefix, deadline, ids, copies);
-    this.lookups = new Lookups(clock);
-    this.parts = new OpenFile.Parts(store, new BlockCache(CACHE_BYTES), lookups, scratch, clock);
+    this.lookupCache = new LookupCache(clock);
+    this.parts =
+        new OpenFile.Parts(store, new BlockCache(CACHE_BYTES), lookupCache, scratch, clock);
     this.times = new FolderTimes(clock);
   }
 
   /// Returns the operations with which this process keeps the tree in step with its jobs.
   public TreeSync sync() {
-    return new TreeSync(local, lookups, times);
+    return new TreeSync(local, lookupCache, times);
   }
 
   /// Sets the listener that receives the path of each file that a program creates.
@@ -115,7 +116,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
       return open.get().entry();
     }
     return switch (lookUp(path)) {
-      case Found.Nothing _ -> throw ENOENT.refusal();
+      case Found.Nothing _ -> throw ENOENT.errnoException();
       case Found.Folder _ -> new Entry(Entry.Kind.FOLDER, 0, folderTime(path), FOLDER_MODE, 1);
       case Found.File file -> entry(file);
     };
@@ -158,31 +159,33 @@ public final class BucketTree implements FileTree, AutoCloseable {
   private Found lookUp(String path) {
     return path.isEmpty() || local.isFolder(path)
         ? new Found.Folder()
-        : lookups.get(path).orElseGet(() -> find(path));
+        : lookupCache.get(path).orElseGet(() -> find(path));
   }
 
   private Found find(String path) {
-    long stamp = lookups.stamp();
+    long stamp = lookupCache.stamp();
     Found found = store.find(path);
-    lookups.put(path, found, stamp);
+    lookupCache.put(path, found, stamp);
     return found;
   }
 
   /// Returns the current version of the file at a path, bypassing the lookup cache.
   private Found.File file(String path) {
     return switch (find(path)) {
-      case Found.Nothing _ -> throw ENOENT.refusal();
-      case Found.Folder _ -> throw EISDIR.refusal();
+      case Found.Nothing _ -> throw ENOENT.errnoException();
+      case Found.Folder _ -> throw EISDIR.errnoException();
       case Found.File file -> file;
     };
   }
 
   @Override
   public Map<String, Entry.Kind> list(String path) {
-    long stamp = lookups.stamp();
+    long stamp = lookupCache.stamp();
     return names(
-            path, MAX_NAMES, (name, found) -> lookups.put(Names.inside(path, name), found, stamp))
-        .orElseThrow(EOVERFLOW::refusal);
+            path,
+            MAX_NAMES,
+            (name, found) -> lookupCache.put(TreePaths.inside(path, name), found, stamp))
+        .orElseThrow(EOVERFLOW::errnoException);
   }
 
   /// Returns the names in a folder, or empty if it has more than `most`.
@@ -223,7 +226,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
   public byte[] readLink(String path) {
     Found.File link = file(path);
     if (link.sizeBytes() > MAX_LINK_BYTES) {
-      throw ENAMETOOLONG.refusal();
+      throw ENAMETOOLONG.errnoException();
     }
     ByteArrayOutputStream target = new ByteArrayOutputStream();
     if (link.sizeBytes() > 0) {
@@ -323,7 +326,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
           if (!changed.equals(current.attributes())) {
             Found.File copy = store.setAttributes(current, changed);
             local.file(path).ifPresent(open -> open.copied(copy));
-            lookups.forget(path);
+            lookupCache.forget(path);
           }
         };
     local.file(path).ifPresentOrElse(open -> open.change(change, inStore), inStore);
@@ -332,7 +335,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
   @Override
   public void makeLink(String path, String target) {
     if (target.indexOf(StoredFolder.UNDECODED) >= 0) {
-      throw EILSEQ.refusal();
+      throw EILSEQ.errnoException();
     }
     byte[] bytes = target.getBytes(UTF_8);
     Instant now = Instant.ofEpochMilli(parts.clock().currentMillis());
@@ -365,19 +368,19 @@ public final class BucketTree implements FileTree, AutoCloseable {
   }
 
   private void added(String path) {
-    lookups.forget(path);
+    lookupCache.forget(path);
     times.added(path);
   }
 
   private void removed(String path) {
-    lookups.forget(path);
+    lookupCache.forget(path);
     times.removed(path);
   }
 
   /// Stores a marker for the parent folder of a path that is about to be removed, if the folder
   /// would otherwise disappear.
   private void keepFolderOf(String path) {
-    String folder = Names.parent(path);
+    String folder = TreePaths.parent(path);
     if (store.isLastInFolder(path)) {
       try {
         store.storeFolder(folder);
@@ -406,7 +409,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
     List<Found.File> inside = store.under(path, 2);
     if (local.hasNamesUnder(path)
         || inside.stream().anyMatch(file -> !store.path(file).equals(path + "/"))) {
-      throw ENOTEMPTY.refusal();
+      throw ENOTEMPTY.errnoException();
     }
     return inside.stream().findFirst();
   }
@@ -433,7 +436,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
 
   @Override
   public void rename(String from, String to) {
-    if (!Names.parent(from).equals(Names.parent(to))) {
+    if (!TreePaths.parent(from).equals(TreePaths.parent(to))) {
       keepFolderOf(from);
     }
     boolean replaces = !(lookUp(to) instanceof Found.Nothing);
@@ -446,8 +449,8 @@ public final class BucketTree implements FileTree, AutoCloseable {
         local.moveFile(from, to).ifPresent(open -> open.moveTo(to));
       }
     } finally {
-      lookups.forget(from);
-      lookups.forget(to);
+      lookupCache.forget(from);
+      lookupCache.forget(to);
     }
     times.removed(from);
     if (replaces) {
@@ -463,12 +466,12 @@ public final class BucketTree implements FileTree, AutoCloseable {
     local.filesUnder(from).values().forEach(OpenFile::store);
     List<Found.File> inside = store.under(from, Limits.PAGE_ENTRIES);
     if (inside.size() == Limits.PAGE_ENTRIES) {
-      throw EXDEV.refusal();
+      throw EXDEV.errnoException();
     }
     try {
       move(inside, from, to);
     } finally {
-      lookups.forgetAll();
+      lookupCache.forgetAll();
     }
     local.moveFolder(from, to);
     times.replaced(to);

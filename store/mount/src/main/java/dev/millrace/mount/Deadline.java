@@ -27,7 +27,7 @@ public final class Deadline implements AutoCloseable {
   /// Lets a long call report that it is still making progress.
   public interface Progress {
     /// Restarts the timeout. Fails if the call has been abandoned.
-    void made() throws IOException;
+    void restart() throws IOException;
 
     /// A stream that counts each write as progress.
     default OutputStream watching(OutputStream sink) {
@@ -35,7 +35,7 @@ public final class Deadline implements AutoCloseable {
 
         @Override
         public void write(byte[] source, int offset, int length) throws IOException {
-          made();
+          restart();
           sink.write(source, offset, length);
         }
       };
@@ -106,7 +106,7 @@ public final class Deadline implements AutoCloseable {
     }
 
     @Override
-    public void made() throws IOException {
+    public void restart() throws IOException {
       if (result.isDone()) {
         throw new IOException("it was given up");
       }

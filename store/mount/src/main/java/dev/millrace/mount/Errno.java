@@ -37,8 +37,8 @@ public enum Errno {
   }
 
   /// Returns the exception that reports this error to the program.
-  public Refusal refusal() {
-    return new Refusal(this);
+  public ErrnoException errnoException() {
+    return new ErrnoException(this);
   }
 
   /// Maps a store error code to an error number.
@@ -59,12 +59,12 @@ public enum Errno {
 
   /// An ordinary file system error, such as "no such file". It is returned to the program, and not
   /// reported to the mount's user.
-  public static final class Refusal extends RuntimeException {
+  public static final class ErrnoException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final Errno errno;
 
-    private Refusal(Errno errno) {
+    private ErrnoException(Errno errno) {
       super(errno.name(), null, false, false);
       this.errno = errno;
     }

@@ -71,12 +71,13 @@ final class FileHandles {
     @Override
     public long copyFrom(FileTree.Handle source, long offset, long length) {
       if (!(source instanceof Reading reading)) {
-        throw ENOTSUP.refusal();
+        throw ENOTSUP.errnoException();
       }
-      var version = reading.file().storedVersion().orElseThrow(ENOTSUP::refusal);
+      var version = reading.file().storedVersion().orElseThrow(ENOTSUP::errnoException);
       AtomicLong count = new AtomicLong();
       change(() ->
-          count.set(file.appendShared(version, offset, length).orElseThrow(ENOTSUP::refusal)));
+          count.set(
+              file.appendShared(version, offset, length).orElseThrow(ENOTSUP::errnoException)));
       return count.get();
     }
 
@@ -87,7 +88,7 @@ final class FileHandles {
 
     private void change(Runnable change) {
       if (!file.runIn(generation, change)) {
-        throw ESTALE.refusal();
+        throw ESTALE.errnoException();
       }
       wrote = true;
     }
@@ -106,7 +107,7 @@ final class FileHandles {
     /// another process's `close` detected it.
     private void save(Runnable save) {
       if (!file.runIn(generation, save) && wrote) {
-        throw ESTALE.refusal();
+        throw ESTALE.errnoException();
       }
     }
 

@@ -12,8 +12,8 @@ import java.util.Map;
 /// path is empty. The kernel has already checked a path's parent folders, and that a new name is
 /// unused.
 ///
-/// Thread-safe. Every call returns within a deadline, and reports failures with an [Errno.Refusal]
-/// or a `MillraceException`. The default methods implement a read-only tree.
+/// Thread-safe. Every call returns within a deadline, and reports failures with an
+/// [Errno.ErrnoException] or a `MillraceException`. The default methods implement a read-only tree.
 public interface FileTree {
   Entry stat(String path);
 
@@ -24,67 +24,67 @@ public interface FileTree {
 
   /// Returns the target of a symbolic link, as bytes.
   default byte[] readLink(String path) {
-    throw EINVAL.refusal();
+    throw EINVAL.errnoException();
   }
 
   /// Opens a file for writing. If `emptied` is true, the file is truncated, as with `O_TRUNC`.
   default Handle openToWrite(String path, boolean emptied) {
-    throw EROFS.refusal();
+    throw EROFS.errnoException();
   }
 
   default Handle create(String path, int mode) {
-    throw EROFS.refusal();
+    throw EROFS.errnoException();
   }
 
   default void truncate(String path, long sizeBytes) {
-    throw EROFS.refusal();
+    throw EROFS.errnoException();
   }
 
   default void setMode(String path, int mode) {
-    throw EROFS.refusal();
+    throw EROFS.errnoException();
   }
 
   default void setModified(String path, Instant modified) {
-    throw EROFS.refusal();
+    throw EROFS.errnoException();
   }
 
   default void makeLink(String path, String target) {
-    throw EROFS.refusal();
+    throw EROFS.errnoException();
   }
 
   /// Emulates a hard link by creating a second file with the same contents and attributes.
   default void duplicate(String from, String to) {
-    throw EROFS.refusal();
+    throw EROFS.errnoException();
   }
 
   /// Creates a folder, a named pipe or a socket. The default implementation supports only folders,
   /// and ignores the mode.
   default void make(String path, Entry.Kind kind, int mode) {
     if (kind != Entry.Kind.FOLDER) {
-      throw Errno.EPERM.refusal();
+      throw Errno.EPERM.errnoException();
     }
     makeFolder(path);
   }
 
   default void makeFolder(String path) {
-    throw EROFS.refusal();
+    throw EROFS.errnoException();
   }
 
   default void removeFolder(String path) {
-    throw EROFS.refusal();
+    throw EROFS.errnoException();
   }
 
   default void remove(String path) {
-    throw EROFS.refusal();
+    throw EROFS.errnoException();
   }
 
   /// Removes a file that is still open. Until it is closed, calls refer to it by the path `hidden`.
   default void removeOpen(String path, String hidden) {
-    throw EROFS.refusal();
+    throw EROFS.errnoException();
   }
 
   default void rename(String from, String to) {
-    throw EROFS.refusal();
+    throw EROFS.errnoException();
   }
 
   /// Returns the free space for files that are being written.
@@ -104,13 +104,13 @@ public interface FileTree {
     }
 
     default void write(ByteBuffer source, long offset) {
-      throw EBADF.refusal();
+      throw EBADF.errnoException();
     }
 
     /// Writes at the end of the file. This ignores the kernel's offset, which may be the size of an
     /// older version.
     default void append(ByteBuffer source) {
-      throw EBADF.refusal();
+      throw EBADF.errnoException();
     }
 
     /// Copies a range of another file to the same offset in this one, without transferring bytes.
@@ -118,17 +118,17 @@ public interface FileTree {
     ///
     /// @return how many bytes were copied
     default long copyFrom(Handle source, long offset, long length) {
-      throw Errno.ENOTSUP.refusal();
+      throw Errno.ENOTSUP.errnoException();
     }
 
     default void resize(long sizeBytes) {
-      throw EBADF.refusal();
+      throw EBADF.errnoException();
     }
 
     /// Returns the file's attributes, even if it no longer has a path. Only called for writable
     /// trees.
     default Entry stat() {
-      throw EBADF.refusal();
+      throw EBADF.errnoException();
     }
 
     /// Called whenever a program closes a descriptor of this handle. The program waits for the

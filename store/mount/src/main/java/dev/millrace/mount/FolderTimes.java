@@ -106,7 +106,7 @@ final class FolderTimes {
       return; // The listing may predate a concurrent change.
     }
     Optional<Set<String>> names = contents.map(Contents::names);
-    Optional<Long> sum = names.map(all -> all.stream().mapToLong(Names::hash).sum());
+    Optional<Long> sum = names.map(all -> all.stream().mapToLong(TreePaths::hash).sum());
     Duration kept =
         names
             .map(all -> KEPT_PER_PAGE.multipliedBy(1L + all.size() / Limits.PAGE_ENTRIES))
@@ -122,12 +122,12 @@ final class FolderTimes {
 
   /// Records that this mount created a name.
   void added(String path) {
-    update(Names.parent(path), next(), Names.hash(Names.last(path)));
+    update(TreePaths.parent(path), next(), TreePaths.hash(TreePaths.last(path)));
   }
 
   /// Records that this mount removed a name.
   void removed(String path) {
-    update(Names.parent(path), next(), -Names.hash(Names.last(path)));
+    update(TreePaths.parent(path), next(), -TreePaths.hash(TreePaths.last(path)));
   }
 
   /// Records that this mount put a different folder at a path.

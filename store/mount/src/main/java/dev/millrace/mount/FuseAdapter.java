@@ -155,8 +155,8 @@ final class FuseAdapter implements FuseOperations {
           String folder = inner(path);
           Map<String, Entry.Kind> names = tree.list(folder);
           fill(filler, ".", folder, Entry.Kind.FOLDER);
-          fill(filler, "..", Names.parent(folder), Entry.Kind.FOLDER);
-          names.forEach((name, kind) -> fill(filler, name, Names.inside(folder, name), kind));
+          fill(filler, "..", TreePaths.parent(folder), Entry.Kind.FOLDER);
+          names.forEach((name, kind) -> fill(filler, name, TreePaths.inside(folder, name), kind));
         });
   }
 
@@ -169,7 +169,7 @@ final class FuseAdapter implements FuseOperations {
           }
         };
     if (filler.fill(name, facts, 0, 0) != 0) {
-      throw EIO.refusal();
+      throw EIO.errnoException();
     }
   }
 
@@ -217,14 +217,14 @@ final class FuseAdapter implements FuseOperations {
   private Handle handle(long number) {
     Handle handle = handles.get(number);
     if (handle == null) {
-      throw EBADF.refusal();
+      throw EBADF.errnoException();
     }
     return handle;
   }
 
   @Override
   public int read(String path, ByteBuffer target, long count, long offset, FileInfo file) {
-    return answer(
+    return resultOrErrno(
         path,
         () -> {
           handle(file).read(target, offset);
@@ -234,7 +234,7 @@ final class FuseAdapter implements FuseOperations {
 
   @Override
   public int write(String path, ByteBuffer source, long count, long offset, FileInfo file) {
-    return answer(
+    return resultOrErrno(
         path,
         () -> {
           if (file.getOpenFlags().contains(StandardOpenOption.APPEND)) {
@@ -276,7 +276,7 @@ final class FuseAdapter implements FuseOperations {
 
   /// Implements `copy_file_range` for a range that has the same offset in both files.
   int copyRange(String path, long from, long to, long offset, long length) {
-    return answer(
+    return resultOrErrno(
         path,
         () -> (int) handle(to).copyFrom(handle(from), offset, Math.min(length, Integer.MAX_VALUE)));
   }
@@ -387,13 +387,13 @@ final class FuseAdapter implements FuseOperations {
 
   private static String inner(String path) {
     if (path.equals(NO_PATH)) {
-      throw ESTALE.refusal();
+      throw ESTALE.errnoException();
     }
     return path.substring(1);
   }
 
   private int run(String path, Runnable call) {
-    return answer(
+    return resultOrErrno(
         path,
         () -> {
           call.run();
@@ -402,10 +402,10 @@ final class FuseAdapter implements FuseOperations {
   }
 
   /// Returns the result of `call`, or a negative error number if it throws.
-  private int answer(String path, IntSupplier call) {
+  private int resultOrErrno(String path, IntSupplier call) {
     try {
       return call.getAsInt();
-    } catch (Errno.Refusal e) {
+    } catch (Errno.ErrnoException e) {
       return -e.errno().number();
     } catch (MillraceException e) {
       failures.accept(e);

@@ -48,7 +48,7 @@ final class FuseMessages {
     try {
       return UTF_8.newDecoder().decode(in.slice(start, end - start)).toString();
     } catch (CharacterCodingException _) {
-      throw Errno.EILSEQ.refusal();
+      throw Errno.EILSEQ.errnoException();
     }
   }
 
@@ -56,7 +56,7 @@ final class FuseMessages {
     int start = in.position();
     String name = text(in);
     if (in.position() - start - 1 > FuseAdapter.NAME_BYTES) {
-      throw Errno.ENAMETOOLONG.refusal();
+      throw Errno.ENAMETOOLONG.errnoException();
     }
     return name;
   }

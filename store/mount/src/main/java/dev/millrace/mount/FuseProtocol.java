@@ -128,7 +128,7 @@ final class FuseProtocol {
     int error = 0;
     try {
       request.run(opcode);
-    } catch (Errno.Refusal e) {
+    } catch (Errno.ErrnoException e) {
       error = e.errno().number();
     } catch (RuntimeException | Error e) {
       bugs.accept(e);
@@ -192,7 +192,7 @@ final class FuseProtocol {
         case OPENDIR -> openFolder();
         case READDIR -> list();
         case RELEASEDIR -> listings.remove(longAt(0));
-        default -> throw Errno.ENOSYS.refusal();
+        default -> throw Errno.ENOSYS.errnoException();
       }
     }
 
@@ -212,14 +212,14 @@ final class FuseProtocol {
     private InodeTree tree() {
       InodeTree tree = trees.get(treeNumber(nodeId));
       if (tree == null) {
-        throw (inMountRoot() ? Errno.EACCES : Errno.ESTALE).refusal();
+        throw (inMountRoot() ? Errno.EACCES : Errno.ESTALE).errnoException();
       }
       return tree;
     }
 
     private int inSameTree(long otherNodeId) {
       if (treeNumber(otherNodeId) != treeNumber(nodeId)) {
-        throw Errno.EXDEV.refusal();
+        throw Errno.EXDEV.errnoException();
       }
       return (int) otherNodeId;
     }
@@ -227,7 +227,7 @@ final class FuseProtocol {
     private Handle file() {
       Handle file = files.get(longAt(0));
       if (file == null) {
-        throw Errno.EBADF.refusal();
+        throw Errno.EBADF.errnoException();
       }
       return file;
     }
@@ -254,7 +254,7 @@ final class FuseProtocol {
       int number = numbers.getOrDefault(name, 0);
       InodeTree tree = trees.get(number);
       if (tree == null) {
-        throw Errno.ENOENT.refusal();
+        throw Errno.ENOENT.errnoException();
       }
       FuseMessages.entryOut(out, nodeId(number, InodeTree.ROOT), tree.stat(InodeTree.ROOT), owner);
     }
@@ -287,7 +287,7 @@ final class FuseProtocol {
       int given = intAt(0);
       if (((given & FATTR_UID) != 0 && intAt(76) != owner.user())
           || ((given & FATTR_GID) != 0 && intAt(80) != owner.group())) {
-        throw Errno.EPERM.refusal();
+        throw Errno.EPERM.errnoException();
       }
       if ((given & FATTR_SIZE) != 0) {
         if ((given & FATTR_FH) == 0) {
@@ -329,7 +329,7 @@ final class FuseProtocol {
           return;
         }
       }
-      throw Errno.EPERM.refusal();
+      throw Errno.EPERM.errnoException();
     }
 
     private void create() {
@@ -342,7 +342,7 @@ final class FuseProtocol {
 
     private void rename(int flags, int nameOffset) {
       if ((flags & ~RENAME_NOREPLACE) != 0) {
-        throw Errno.EINVAL.refusal();
+        throw Errno.EINVAL.errnoException();
       }
       in.position(IN_HEADER_BYTES + nameOffset);
       tree().rename(inode, fileName(in), inSameTree(longAt(0)), fileName(in));

@@ -40,7 +40,7 @@ final class InodeNumbers {
   private boolean areAlike(String one, String other) {
     try {
       return tree.stat(one).equals(tree.stat(other));
-    } catch (Errno.Refusal _) {
+    } catch (Errno.ErrnoException _) {
       return false;
     }
   }
@@ -68,6 +68,6 @@ final class InodeNumbers {
   }
 
   private long slot(String path) {
-    return Names.hash(own(Names.parent(path)) + "/" + Names.last(path));
+    return TreePaths.hash(own(TreePaths.parent(path)) + "/" + TreePaths.last(path));
   }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
 /// its names, attributes and contents. The kernel has already checked the kinds of the inodes, and
 /// that a new name is free. Checking permissions is left to the tree.
 ///
-/// Thread-safe. Every call ends by a deadline, and fails with an [Errno.Refusal].
+/// Thread-safe. Every call ends by a deadline, and fails with an [Errno.ErrnoException].
 public interface InodeTree {
   /// The inode number of the tree's root folder.
   int ROOT = 1;

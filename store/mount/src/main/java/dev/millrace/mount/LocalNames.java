@@ -107,7 +107,7 @@ final class LocalNames {
 
   synchronized void addFolder(String path) {
     if (folders.size() >= MAX_FOLDERS) {
-      throw ENOSPC.refusal();
+      throw ENOSPC.errnoException();
     }
     folders.add(path);
   }

@@ -35,7 +35,8 @@ final class OpenFile {
   /// What all open files of a mount use.
   ///
   /// @param scratch the folder for spools
-  record Parts(StoredFolder store, BlockCache cache, Lookups lookups, Path scratch, Clock clock) {}
+  record Parts(
+      StoredFolder store, BlockCache cache, LookupCache lookupCache, Path scratch, Clock clock) {}
 
   /// How the file differs from the store.
   private enum State {
@@ -50,14 +51,14 @@ final class OpenFile {
 
   /// The attributes that `stat` needs. They are read without the file's lock, which a put holds for
   /// a long time.
-  private record Facts(long sizeBytes, long createdMillis, FileAttributes attributes) {
-    static Facts of(Found.File file) {
-      return new Facts(file.sizeBytes(), file.createdMillis(), file.attributes());
+  private record Attributes(long sizeBytes, long createdMillis, FileAttributes attributes) {
+    static Attributes of(Found.File file) {
+      return new Attributes(file.sizeBytes(), file.createdMillis(), file.attributes());
     }
   }
 
   private final Parts parts;
-  private volatile Facts facts;
+  private volatile Attributes facts;
   private volatile State state = State.STORED;
 
   /// The file's path, or null after the file was removed.
@@ -88,16 +89,16 @@ final class OpenFile {
   @GuardedBy("this")
   private long generation;
 
-  private OpenFile(Parts parts, String path, Facts facts, Found.@Nullable File stored) {
+  private OpenFile(Parts parts, String path, Attributes attributes, Found.@Nullable File stored) {
     this.parts = parts;
     this.path = path;
-    this.facts = facts;
+    this.facts = attributes;
     this.base = Optional.ofNullable(stored);
     this.content = stored == null ? null : new StoredBytes(parts.store(), parts.cache(), stored);
   }
 
   static OpenFile of(Parts parts, String path, Found.File file) {
-    return new OpenFile(parts, path, Facts.of(file), file);
+    return new OpenFile(parts, path, Attributes.of(file), file);
   }
 
   /// Returns a new file that isn't in the store yet. The caller must add a writer that truncates
@@ -105,7 +106,7 @@ final class OpenFile {
   static OpenFile created(Parts parts, String path, int mode) {
     FileAttributes attributes =
         new FileAttributes(FileAttributes.Kind.FILE, Optional.empty(), Optional.of(mode), false);
-    return new OpenFile(parts, path, new Facts(0, 0, attributes), null);
+    return new OpenFile(parts, path, new Attributes(0, 0, attributes), null);
   }
 
   static Entry entry(long sizeBytes, long createdMillis, FileAttributes attributes) {
@@ -118,7 +119,7 @@ final class OpenFile {
   }
 
   Entry entry() {
-    Facts now = facts;
+    Attributes now = facts;
     return entry(now.sizeBytes(), now.createdMillis(), now.attributes());
   }
 
@@ -265,7 +266,7 @@ final class OpenFile {
     }
     changed(0, state);
     show(parts.store().copy(source, at, facts.attributes()));
-    parts.lookups().forget(at);
+    parts.lookupCache().forget(at);
     return true;
   }
 
@@ -284,7 +285,7 @@ final class OpenFile {
   private void show(Found.File version) {
     base = Optional.of(version);
     setContent(new StoredBytes(parts.store(), parts.cache(), version));
-    facts = Facts.of(version);
+    facts = Attributes.of(version);
     state = State.STORED;
     copySource = null;
     readOutdated = false;
@@ -328,7 +329,7 @@ final class OpenFile {
             Optional.of(Instant.ofEpochMilli(millis)),
             facts.attributes().mode(),
             false);
-    facts = new Facts(sizeBytes, millis, attributes);
+    facts = new Attributes(sizeBytes, millis, attributes);
     state = now;
   }
 
@@ -340,7 +341,8 @@ final class OpenFile {
     if (state == State.STORED && !removed()) {
       inStore.run();
     }
-    facts = new Facts(facts.sizeBytes(), facts.createdMillis(), change.apply(facts.attributes()));
+    facts =
+        new Attributes(facts.sizeBytes(), facts.createdMillis(), change.apply(facts.attributes()));
   }
 
   /// Stores the file's changes, unless it has only been created or truncated. A shell closes a
@@ -369,7 +371,7 @@ final class OpenFile {
         moveOnTo(newest);
       } else if (newest instanceof Found.File same) {
         copied(same);
-        facts = Facts.of(same);
+        facts = Attributes.of(same);
       }
     }
     if (emptied || content == null) {
@@ -384,7 +386,9 @@ final class OpenFile {
   private void moveOnTo(Found newest) {
     base = newest instanceof Found.File file ? Optional.of(file) : Optional.empty();
     setContent(base.map(file -> new StoredBytes(parts.store(), parts.cache(), file)).orElse(null));
-    facts = base.map(Facts::of).orElse(new Facts(0, facts.createdMillis(), facts.attributes()));
+    facts =
+        base.map(Attributes::of)
+            .orElse(new Attributes(0, facts.createdMillis(), facts.attributes()));
     base.ifPresent(parts.store()::opened);
     state = State.STORED;
     copySource = null;
@@ -428,7 +432,7 @@ final class OpenFile {
       throw new MillraceException(
           e.code(), parts.store().name(at) + " could not be stored: " + e.getMessage(), e);
     } finally {
-      parts.lookups().forget(at);
+      parts.lookupCache().forget(at);
     }
   }
 

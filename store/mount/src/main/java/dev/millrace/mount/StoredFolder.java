@@ -99,7 +99,7 @@ final class StoredFolder {
   Found find(String path) {
     String key = prefix + path;
     if (key.getBytes(UTF_8).length > Limits.KEY_BYTES) {
-      throw ENAMETOOLONG.refusal();
+      throw ENAMETOOLONG.errnoException();
     }
     ListPage page = page(path, request(key, "/").limitedTo(LOOKUP_ENTRIES));
     if (page.commonPrefixes().contains(key + "/")
@@ -141,7 +141,7 @@ final class StoredFolder {
   /// Returns whether a path is the only entry in its folder, so that removing it would make the
   /// folder disappear.
   boolean isLastInFolder(String path) {
-    String head = head(Names.parent(path));
+    String head = head(TreePaths.parent(path));
     if (head.isEmpty()) {
       return false;
     }
@@ -153,7 +153,7 @@ final class StoredFolder {
   /// Stores a folder as the console and S3 tools do: as an empty object whose key ends with `/`.
   void storeFolder(String folder) {
     if (head(folder).getBytes(UTF_8).length > Limits.KEY_BYTES) {
-      throw ENAMETOOLONG.refusal();
+      throw ENAMETOOLONG.errnoException();
     }
     PutRequest request = PutRequest.of(bucket, new ObjectKey(head(folder)));
     send(folder, request, InputStream::nullInputStream);
@@ -295,7 +295,7 @@ final class StoredFolder {
       @Override
       public int read(byte[] target, int offset, int length) throws IOException {
         int count = body.read(target, offset, length);
-        progress.made(); // check after reading: an abandoned put's file may change
+        progress.restart(); // check after reading: an abandoned put's file may change
         return count;
       }
     };
@@ -325,16 +325,16 @@ final class StoredFolder {
   /// Returns the key for a new name, after checking that the name is valid.
   ObjectKey key(String path) {
     if (path.indexOf(UNDECODED) >= 0) {
-      throw EILSEQ.refusal();
+      throw EILSEQ.errnoException();
     }
     if (isTooLong(path)) {
-      throw ENAMETOOLONG.refusal();
+      throw ENAMETOOLONG.errnoException();
     }
     return new ObjectKey(prefix + path);
   }
 
   private boolean isTooLong(String path) {
-    return Names.last(path).getBytes(UTF_8).length > FuseAdapter.NAME_BYTES
+    return TreePaths.last(path).getBytes(UTF_8).length > FuseAdapter.NAME_BYTES
         || (prefix + path).getBytes(UTF_8).length > Limits.KEY_BYTES;
   }
 

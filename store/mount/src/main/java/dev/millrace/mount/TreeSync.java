@@ -9,12 +9,12 @@ import java.util.function.Predicate;
 /// before a job and [#refresh] after it. Thread-safe.
 public final class TreeSync {
   private final LocalNames local;
-  private final Lookups lookups;
+  private final LookupCache lookupCache;
   private final FolderTimes times;
 
-  TreeSync(LocalNames local, Lookups lookups, FolderTimes times) {
+  TreeSync(LocalNames local, LookupCache lookupCache, FolderTimes times) {
     this.local = local;
-    this.lookups = lookups;
+    this.lookupCache = lookupCache;
     this.times = times;
   }
 
@@ -41,14 +41,14 @@ public final class TreeSync {
   ///   below it
   public void refresh(List<String> changed) {
     if (changed.stream().anyMatch(TreeSync::isFolder)) {
-      lookups.forgetAll();
+      lookupCache.forgetAll();
       times.expireAll();
     }
     for (String path : changed) {
       // A folder appears with its first file, and disappears with its last.
-      for (String at = path; !at.isEmpty(); at = Names.parent(at)) {
-        lookups.forget(at);
-        times.expire(Names.parent(at));
+      for (String at = path; !at.isEmpty(); at = TreePaths.parent(at)) {
+        lookupCache.forget(at);
+        times.expire(TreePaths.parent(at));
       }
     }
     local

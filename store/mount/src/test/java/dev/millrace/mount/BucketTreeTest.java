@@ -8,8 +8,8 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.client.Files;
 import dev.millrace.cluster.OpenVolumes;
+import dev.millrace.content.EncryptedContentStore;
 import dev.millrace.content.LocalFiles;
-import dev.millrace.content.SealedContentStore;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ObjectKey;
@@ -67,8 +67,8 @@ final class BucketTreeTest {
   private final IdSource ids = new IdSource(clock, new SecureRandom());
   private final OpenVolumes leases =
       new OpenVolumes(catalog, nodes.volumes(), LostChunks.NONE, new SecureRandom());
-  private final SealedContentStore content =
-      new SealedContentStore(
+  private final EncryptedContentStore content =
+      new EncryptedContentStore(
           catalog, nodes, leases, TestKeys.ring(), ids, Clock.system(), new BufferPool(32 << 20));
   private final Files store = new LocalFiles(catalog, content, leases, ids, _ -> {});
   private boolean versioned;
@@ -358,7 +358,7 @@ final class BucketTreeTest {
     }
     steps.add("remove " + path);
     if (isOpen(file)) {
-      tree.removeOpen(path, inside(Names.parent(path), ".fuse_hidden" + steps.size()));
+      tree.removeOpen(path, inside(TreePaths.parent(path), ".fuse_hidden" + steps.size()));
     } else {
       tree.remove(path);
     }

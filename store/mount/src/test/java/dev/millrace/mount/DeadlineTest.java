@@ -27,7 +27,7 @@ final class DeadlineTest {
                     return "late";
                   }))
           .hasMessageStartingWith("lab/a: the store has not responded for 20 ms");
-      assertThatThrownBy(begun.get()::made).isInstanceOf(IOException.class);
+      assertThatThrownBy(begun.get()::restart).isInstanceOf(IOException.class);
     } finally {
       answered.countDown();
     }

@@ -14,7 +14,7 @@ import dev.millrace.net.ClusterView;
 import dev.millrace.net.peer.Peers;
 import dev.millrace.net.stripe.ChunkAssembly;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.restore.RestoreCalls;
 import java.time.Duration;
 import java.util.Optional;
@@ -29,7 +29,7 @@ public final class AnyNodeChunks implements ChunkService {
 
   /// Caches two whole chunks, because a reader requests a few frames at a time, and reads ahead
   /// into the next chunk.
-  private final LruMap<ChunkId, SealedChunk> fetched = new LruMap<>(2);
+  private final LruMap<ChunkId, EncryptedChunk> fetched = new LruMap<>(2);
 
   public AnyNodeChunks(ClusterView view, Peers peers) {
     this.view = view;
@@ -43,21 +43,21 @@ public final class AnyNodeChunks implements ChunkService {
 
   @Override
   public int read(ChunkContext context, ChunkId id, int firstFrame, int frameCount, byte[] target) {
-    SealedChunk chunk = chunk(id);
-    int offset = firstFrame * SealedChunk.SEALED_FRAME_BYTES;
-    int rest = SealedChunk.sealedLength(chunk.plainBytes()) - offset;
-    int length = Math.min(frameCount * SealedChunk.SEALED_FRAME_BYTES, rest);
+    EncryptedChunk chunk = chunk(id);
+    int offset = firstFrame * EncryptedChunk.ENCRYPTED_FRAME_BYTES;
+    int rest = EncryptedChunk.encryptedLength(chunk.plainBytes()) - offset;
+    int length = Math.min(frameCount * EncryptedChunk.ENCRYPTED_FRAME_BYTES, rest);
     System.arraycopy(chunk.buffer(), offset, target, 0, length);
     return length;
   }
 
-  private synchronized SealedChunk chunk(ChunkId id) {
-    SealedChunk chunk = fetched.get(id).orElseGet(() -> fetch(id));
+  private synchronized EncryptedChunk chunk(ChunkId id) {
+    EncryptedChunk chunk = fetched.get(id).orElseGet(() -> fetch(id));
     fetched.put(id, chunk);
     return chunk;
   }
 
-  private SealedChunk fetch(ChunkId id) {
+  private EncryptedChunk fetch(ChunkId id) {
     MillraceException missing =
         new MillraceException(
             ErrorCode.NO_SUCH_KEY, "chunk " + id + ": no reachable node has it: start all nodes");
@@ -65,7 +65,7 @@ public final class AnyNodeChunks implements ChunkService {
     for (Member member : view.map().with(Role.STORAGE)) {
       try {
         if (member.liveness() != Liveness.LOST) {
-          Optional<SealedChunk> whole =
+          Optional<EncryptedChunk> whole =
               assembly.add(peers.call(member.id(), RestoreCalls.CHUNK, id, TIMEOUT));
           if (whole.isPresent()) {
             return whole.get();
@@ -84,7 +84,7 @@ public final class AnyNodeChunks implements ChunkService {
   }
 
   @Override
-  public void put(ChunkContext context, SealedChunk chunk) {
+  public void put(ChunkContext context, EncryptedChunk chunk) {
     throw onlyReads();
   }
 

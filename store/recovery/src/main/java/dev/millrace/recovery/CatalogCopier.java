@@ -24,8 +24,8 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.WrappedKey;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
 /// checkpoints. Each new lineage of the catalog starts with a checkpoint.
 ///
 /// Copies older than [#RETENTION] are deleted. The newest checkpoint before that time and
-/// everything after it are kept (see [CopyAges]), so that every later moment can be restored.
+/// everything after it are kept (see [CopyExpiry]), so that every later moment can be restored.
 public final class CatalogCopier {
   /// How far back in time a restore can go.
   static final Duration RETENTION = Duration.ofDays(7);
@@ -343,7 +343,8 @@ public final class CatalogCopier {
     WrappedKey key = content.newDataKey();
     ContentWriter writer =
         content.write(
-            new WriteOrder(BucketName.CATALOG, name.key(), version, key, 0, false, false, false));
+            new VersionWriteSpec(
+                BucketName.CATALOG, name.key(), version, key, 0, false, false, false));
 
     try {
       body.writeTo(new WriterSink(writer, meanwhile));
@@ -402,7 +403,7 @@ public final class CatalogCopier {
   private void removeOldCopies() {
     ListRequest all = ListRequest.all(BucketName.CATALOG, "");
     Predicate<CopyName> expired =
-        CopyAges.expired(
+        CopyExpiry.expired(
             copies(all).map(Copy::name),
             settled.currentMillis() - RETENTION.toMillis(),
             clock.currentMillis());

@@ -7,7 +7,7 @@ import dev.millrace.model.Extent;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
-import dev.millrace.recovery.Salvage.Salvaged;
+import dev.millrace.recovery.VersionSalvage.Salvaged;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;

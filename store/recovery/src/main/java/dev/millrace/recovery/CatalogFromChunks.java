@@ -15,7 +15,7 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand;
-import dev.millrace.recovery.Salvage.Salvaged;
+import dev.millrace.recovery.VersionSalvage.Salvaged;
 import dev.millrace.volumes.VolumeUsage;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -67,7 +67,7 @@ public final class CatalogFromChunks {
     Path target = location.fresh(".new");
     Progress found = new Progress();
     long life;
-    try (Salvage salvage = parts.scan().salvage(ChunkScan.Scope.ALL, _ -> true);
+    try (VersionSalvage salvage = parts.scan().salvage(ChunkScan.Scope.ALL, _ -> true);
         CatalogRebuild rebuild = new CatalogRebuild(parts.config(target))) {
       for (long volume = lastVolume(); volume > 0; volume--) {
         rebuild.add(new CatalogCommand.CreateVolume(policy(), List.of(parts.node())));

@@ -5,7 +5,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.raft.CatalogFolder;
 import dev.millrace.catalog.raft.RaftCatalog;
-import dev.millrace.catalog.state.NamedChunks;
+import dev.millrace.catalog.state.ReferencedChunkCheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,14 +32,14 @@ public final class CatalogRollback {
   /// @param withoutBytes the number of versions whose bytes have been freed in the meantime
   /// @param access a message about what happened to accounts, credentials and links, if there are
   ///   any
-  public record Returned(String name, long versions, long withoutBytes, Optional<String> access) {}
+  public record Result(String name, long versions, long withoutBytes, Optional<String> access) {}
 
   /// Verifies a replaced catalog, copies it into the volumes as the newest copy, and reinstates it.
   ///
   /// @param name the name of its folder, or empty for the most recently replaced catalog
   /// @throws MillraceException NO_SUCH_FILE if there is no such catalog, or CORRUPT_CATALOG or
   ///   CORRUPT_LOG if it is damaged. The catalog in use is then kept
-  public Returned putBack(Optional<String> name) {
+  public Result putBack(Optional<String> name) {
     var _ = IntactCatalog.find(parts.config(location.catalog())); // rejects a newer release's
     Path folder = find(name);
     long life = new CatalogRecovery(parts, 0, () -> {}).nextLife();
@@ -49,14 +49,14 @@ public final class CatalogRollback {
           "catalog " + folder + ": it has no identity: it can't be put back");
     }
     CatalogFolder.beginLife(folder, life);
-    NamedChunks.Count count;
+    ReferencedChunkCheck.Count count;
     Optional<String> access;
     try (RaftCatalog catalog = RaftCatalog.open(parts.config(folder))) {
       catalog.verify();
       access = parts.keepRevocations(catalog, true);
       count =
-          catalog.read(
-              view -> NamedChunks.count(view, chunk -> parts.disks().stat(chunk).isPresent()));
+          catalog.read(view ->
+              ReferencedChunkCheck.count(view, chunk -> parts.disks().stat(chunk).isPresent()));
       new CatalogCopier(
               new CatalogCopier.Places(
                   catalog, catalog, parts.contents().apply(catalog), parts.ids()),
@@ -71,7 +71,7 @@ public final class CatalogRollback {
     } catch (IOException e) {
       throw CatalogLocation.failed(e);
     }
-    return new Returned(
+    return new Result(
         String.valueOf(folder.getFileName()), count.versions(), count.withoutBytes(), access);
   }
 

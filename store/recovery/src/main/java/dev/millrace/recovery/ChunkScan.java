@@ -11,8 +11,8 @@ import dev.millrace.model.catalog.Page;
 import dev.millrace.volumes.Disks;
 import dev.millrace.volumes.VolumeUsage;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.seal.RecoveryCodec;
-import dev.millrace.wire.seal.RecoveryHeader;
+import dev.millrace.wire.crypto.RecoveryCodec;
+import dev.millrace.wire.crypto.RecoveryHeader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -46,8 +46,8 @@ final class ChunkScan {
   }
 
   /// Collects the chunks of the buckets that match `wanted`. The caller must close the result.
-  Salvage salvage(Scope scope, Predicate<BucketName> wanted) {
-    Salvage salvage = new Salvage(scratch);
+  VersionSalvage salvage(Scope scope, Predicate<BucketName> wanted) {
+    VersionSalvage salvage = new VersionSalvage(scratch);
     try {
       volumes(disks)
           .flatMap(volume ->
@@ -64,7 +64,7 @@ final class ChunkScan {
 
   /// Passes each complete copy of the catalog to `action`.
   void copies(Scope scope, Consumer<CatalogCopy> action) {
-    try (Salvage salvage = salvage(scope, BucketName.CATALOG::equals)) {
+    try (VersionSalvage salvage = salvage(scope, BucketName.CATALOG::equals)) {
       salvage.assemble(found -> CatalogCopy.of(found).ifPresent(action), _ -> {});
     }
   }
@@ -87,11 +87,11 @@ final class ChunkScan {
 
   /// Adds a chunk. A chunk with a damaged recovery header is skipped, so its version will be
   /// incomplete.
-  private void add(Salvage salvage, ChunkId chunk, Predicate<BucketName> wanted) {
+  private void add(VersionSalvage salvage, ChunkId chunk, Predicate<BucketName> wanted) {
     try {
       Optional<ChunkInfo> info = disks.stat(chunk);
       if (info.isPresent()) {
-        RecoveryHeader recovery = codec.open(chunk, info.get().recovery());
+        RecoveryHeader recovery = codec.decrypt(chunk, info.get().recovery());
         if (wanted.test(recovery.bucket())) {
           salvage.add(chunk, info.get().plainBytes(), recovery);
         }

@@ -17,10 +17,10 @@ import dev.millrace.net.peer.Peers;
 import dev.millrace.net.stripe.ChunkAssembly;
 import dev.millrace.volumes.Disks;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
+import dev.millrace.wire.crypto.RecoveryCodec;
+import dev.millrace.wire.crypto.RecoveryHeader;
 import dev.millrace.wire.restore.RestoreCalls;
-import dev.millrace.wire.seal.RecoveryCodec;
-import dev.millrace.wire.seal.RecoveryHeader;
 import dev.millrace.wire.volume.ShardHeader;
 import dev.millrace.wire.volume.VolumeEpoch;
 import dev.millrace.wire.volume.VolumePart;
@@ -43,7 +43,7 @@ import java.util.stream.Collectors;
 /// Collects the copies of a cluster's catalog from its nodes onto one disk, from which the catalog
 /// is then restored as on a standalone node. An instance is used once, by one thread.
 public final class ClusterCopies {
-  private static final Duration FIRST_ANSWER = Duration.ofSeconds(15);
+  private static final Duration FIRST_RESPONSE = Duration.ofSeconds(15);
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final Peers peers;
@@ -112,7 +112,7 @@ public final class ClusterCopies {
   private void ask(NodeId node) {
     RestoreCalls.ClusterInfo known;
     try {
-      known = peers.call(node, RestoreCalls.CLUSTER_INFO, Done.DONE, FIRST_ANSWER);
+      known = peers.call(node, RestoreCalls.CLUSTER_INFO, Done.DONE, FIRST_RESPONSE);
     } catch (MillraceException e) {
       if (e.code().kind() != ErrorCode.Kind.RETRYABLE) {
         throw e;
@@ -188,10 +188,10 @@ public final class ClusterCopies {
       NodeId node, ChunkInfo stored, Disks target, ExternalSort<FoundShard> shards) {
     VolumePart part = new VolumePart(node, stored.id().volume());
     volumes.found(part);
-    ChunkInfo chunk = ShardHeader.owner(stored).orElse(stored);
+    ChunkInfo chunk = ShardHeader.wholeChunkInfo(stored).orElse(stored);
     ChunkId id = chunk.id();
     try {
-      RecoveryHeader recovery = codec.open(id, chunk.recovery());
+      RecoveryHeader recovery = codec.decrypt(id, chunk.recovery());
       if (recovery.bucket().equals(BucketName.CATALOG) && !target.contains(id)) {
         if (id.equals(stored.id())) {
           unread.put(id, recovery.key());
@@ -227,7 +227,7 @@ public final class ClusterCopies {
     }
   }
 
-  private void keep(SealedChunk chunk, Disks target) {
+  private void keep(EncryptedChunk chunk, Disks target) {
     target.enter(chunk.id().volume(), new VolumeEpoch(1, true));
     target.append(chunk, 1);
     unread.remove(chunk.id());

@@ -18,8 +18,8 @@ record ErasedCopies(ErasedList list, boolean damaged) {
       "a list of erased files is damaged, so some may be back: erase them again";
 
   static ErasedCopies find(RecoveryParts parts) {
-    List<Salvage.Salvaged> copies = new ArrayList<>();
-    try (Salvage salvage =
+    List<VersionSalvage.Salvaged> copies = new ArrayList<>();
+    try (VersionSalvage salvage =
         parts.scan().salvage(ChunkScan.Scope.TAGGED, BucketName.CATALOG::equals)) {
       salvage.assemble(
           found -> {
@@ -32,7 +32,7 @@ record ErasedCopies(ErasedList list, boolean damaged) {
     ErasedList list = ErasedList.EMPTY;
     boolean damaged = false;
     ContentStore content = parts.unnamedContent();
-    for (Salvage.Salvaged copy : copies) {
+    for (VersionSalvage.Salvaged copy : copies) {
       try (InputStream bytes = new ReaderStream(content.open(RecoveryParts.stored(copy, "")))) {
         list = list.plus(ErasedList.readFrom(bytes));
       } catch (IOException _) {

@@ -21,7 +21,7 @@ import dev.millrace.storage.StorageNode;
 import dev.millrace.volumes.DiskStore;
 import dev.millrace.volumes.Disks;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.restore.RestoreCalls;
 import java.nio.file.Path;
 import java.util.List;
@@ -112,7 +112,7 @@ public record RestoreSource(ClusterView view, Disks disks, Path catalog) {
     }
   }
 
-  private SealedChunk chunk(ChunkId id) {
+  private EncryptedChunk chunk(ChunkId id) {
     // The caller may not know that the chunk is erasure-coded, so return this node's shard in that
     // case.
     ChunkId stored =

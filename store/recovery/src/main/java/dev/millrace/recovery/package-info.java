@@ -2,7 +2,7 @@
 ///
 /// Start with `CatalogCopier`, which stores checkpoints and log entries as files, and
 /// `CatalogRecovery`, which restores from them. A restore has no catalog to look those files up in,
-/// so `ChunkScan` reads the chunks' recovery headers, `Salvage` reassembles the files, and
+/// so `ChunkScan` reads the chunks' recovery headers, `VersionSalvage` reassembles the files, and
 /// `CopyHistory` picks a checkpoint and the log entries after it. In a cluster, `ClusterCopies`
 /// first gathers the chunks from the nodes. If there is no copy, `CatalogFromChunks` rebuilds what
 /// it can from the headers alone. `CatalogRollback` undoes either operation.

@@ -12,7 +12,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogBackup;
 import dev.millrace.catalog.Lineage;
 import dev.millrace.cluster.OpenVolumes;
-import dev.millrace.content.SealedContentStore;
+import dev.millrace.content.EncryptedContentStore;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectKey;
@@ -30,7 +30,7 @@ import dev.millrace.net.VolumeLeases;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.MemoryNodes;
 import dev.millrace.testkit.SettableClock;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -111,7 +111,7 @@ final class CatalogCopierTest {
   private final IdSource ids = new IdSource(clock, new SecureRandom());
   private final MemoryCatalog catalog = new MemoryCatalog(clock);
   private final FakeLog log = new FakeLog();
-  private SealedContentStore content;
+  private EncryptedContentStore content;
   private long changes;
   private CatalogCopier copier;
 
@@ -123,7 +123,7 @@ final class CatalogCopierTest {
     VolumeLeases leases =
         new OpenVolumes(catalog, nodes.volumes(), LostChunks.NONE, new SecureRandom());
     content =
-        new SealedContentStore(
+        new EncryptedContentStore(
             catalog, nodes, leases, keys, ids, Clock.system(), new BufferPool(32 * ByteUnits.MIB));
     restart();
   }

@@ -31,10 +31,10 @@ import dev.millrace.volumes.DiskStore;
 import dev.millrace.volumes.Disks;
 import dev.millrace.volumes.StoreOptions;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
+import dev.millrace.wire.crypto.RecoveryCodec;
+import dev.millrace.wire.crypto.RecoveryHeader;
 import dev.millrace.wire.restore.RestoreCalls;
-import dev.millrace.wire.seal.RecoveryCodec;
-import dev.millrace.wire.seal.RecoveryHeader;
 import dev.millrace.wire.volume.VolumeEpoch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -191,8 +191,8 @@ final class ClusterCopiesTest {
   void aStripedCopyIsDecodedAndItsVolumeGetsItsPositions() {
     ChunkId striped = new ChunkId(4, 1);
     StoragePolicy.Erasure policy = new StoragePolicy.Erasure(2, 1);
-    SealedChunk chunk = sealed(striped, BucketName.CATALOG, 300_000);
-    List<SealedChunk> shards = StripeCoder.cut(chunk, policy);
+    EncryptedChunk chunk = encrypted(striped, BucketName.CATALOG, 300_000);
+    List<EncryptedChunk> shards = StripeCoder.cut(chunk, policy);
     store(2, shards.get(1));
     store(1, shards.get(2));
     MemoryCatalog restored = new MemoryCatalog(clock);
@@ -202,7 +202,7 @@ final class ClusterCopiesTest {
 
     assertThat(copies.damaged()).isEmpty();
     assertThat(collected()).containsExactly(COPY, striped);
-    byte[] frames = new byte[chunk.sealedBytes()];
+    byte[] frames = new byte[chunk.encryptedBytes()];
     disks.getFirst().read(striped, 0, 3, frames);
     assertThat(frames).isEqualTo(chunk.buffer());
     List<Volume> rows = CatalogQuery.ListVolumes.all(restored::query).toList();
@@ -214,11 +214,11 @@ final class ClusterCopiesTest {
 
   @Test
   void aStripedChunkIsFoundWithoutAnyCatalog() {
-    SealedChunk chunk = sealed(FILE, new BucketName("lab"), 300_000);
-    List<SealedChunk> shards = StripeCoder.cut(chunk, new StoragePolicy.Erasure(2, 1));
+    EncryptedChunk chunk = encrypted(FILE, new BucketName("lab"), 300_000);
+    List<EncryptedChunk> shards = StripeCoder.cut(chunk, new StoragePolicy.Erasure(2, 1));
     store(1, shards.get(0));
     store(2, shards.get(2));
-    byte[] frames = new byte[chunk.sealedBytes()];
+    byte[] frames = new byte[chunk.encryptedBytes()];
 
     new AnyNodeChunks(nodes.getFirst(), nodes.getFirst())
         .read(SampleChunks.context(0), FILE, 0, 3, frames);
@@ -238,15 +238,15 @@ final class ClusterCopiesTest {
   }
 
   private void store(int node, ChunkId id, BucketName bucket, int plainBytes) {
-    store(node, sealed(id, bucket, plainBytes));
+    store(node, encrypted(id, bucket, plainBytes));
   }
 
-  private void store(int node, SealedChunk chunk) {
+  private void store(int node, EncryptedChunk chunk) {
     disks.get(node).enter(chunk.id().volume(), new VolumeEpoch(1, true));
     disks.get(node).append(chunk, 1);
   }
 
-  private SealedChunk sealed(ChunkId id, BucketName bucket, int plainBytes) {
+  private EncryptedChunk encrypted(ChunkId id, BucketName bucket, int plainBytes) {
     RecoveryHeader recovery =
         new RecoveryHeader(
             bucket,
@@ -259,7 +259,7 @@ final class ClusterCopiesTest {
             true,
             new WrappedKey(1, Bytes.copyOf(new byte[60])));
     byte[] frames = SampleChunks.of(id, plainBytes).buffer();
-    return new SealedChunk(id, plainBytes, codec.seal(id, recovery), frames, frames.length);
+    return new EncryptedChunk(id, plainBytes, codec.encrypt(id, recovery), frames, frames.length);
   }
 
   private void damage(int node) throws IOException {

@@ -36,7 +36,7 @@ final class CopyHistoryTest {
             : new CopyName.Log(lineage, first, Long.parseLong(numbers[1]));
     return new CatalogCopy(
         name,
-        new Salvage.Salvaged(
+        new VersionSalvage.Salvaged(
             BucketName.CATALOG,
             name.key(),
             new VersionId(new Id128(order, 0)),

@@ -7,7 +7,7 @@ import dev.millrace.net.ChunkService;
 import dev.millrace.volumes.ChunkStore;
 import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.util.Optional;
 
 /// A `ChunkService` that serves chunks from this node's own disks. Thread-safe.
@@ -27,7 +27,7 @@ public final class StorageNode implements ChunkService {
   }
 
   @Override
-  public void put(ChunkContext context, SealedChunk chunk) {
+  public void put(ChunkContext context, EncryptedChunk chunk) {
     context.checkDeadline();
     store.append(chunk, context.epoch());
   }

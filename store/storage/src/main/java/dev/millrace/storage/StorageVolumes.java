@@ -19,7 +19,7 @@ import dev.millrace.volumes.Disks;
 import dev.millrace.volumes.VolumeUsage;
 import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.Inventory;
 import dev.millrace.wire.volume.VolumeEpoch;
@@ -148,7 +148,7 @@ public final class StorageVolumes implements VolumeService {
 
   @Override
   public ChunkSet pull(VolumeId volume, long epoch, ChunkSet chunks, NodeId from) {
-    ChunkService own = DiskThreads.around(new StorageNode(node, store));
+    ChunkService own = DiskThreads.wrap(new StorageNode(node, store));
     ChunkService source = others.chunks(from);
     Set<ChunkId> missing = ConcurrentHashMap.newKeySet();
     Set<ChunkId> copied = ConcurrentHashMap.newKeySet();
@@ -182,7 +182,7 @@ public final class StorageVolumes implements VolumeService {
     try {
       Optional<ChunkBatch> batch = source.readBatch(ChunkContext.ofRepair(epoch), absent);
       batch.ifPresent(copies -> DiskThreads.run(() -> store.restoreAll(copies, epoch)));
-      return batch.stream().flatMap(it -> it.chunks().stream()).map(SealedChunk::id).toList();
+      return batch.stream().flatMap(it -> it.chunks().stream()).map(EncryptedChunk::id).toList();
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.TIMEOUT) {
         throw e;
@@ -195,7 +195,7 @@ public final class StorageVolumes implements VolumeService {
 
   @Override
   public ChunkSet rebuild(VolumeId volume, long epoch, ChunkSet chunks, List<VolumePart> sources) {
-    ChunkService own = DiskThreads.around(new StorageNode(node, store));
+    ChunkService own = DiskThreads.wrap(new StorageNode(node, store));
     Set<ChunkId> missing = ConcurrentHashMap.newKeySet();
     forEach(
         chunks.ids(volume),
@@ -213,7 +213,7 @@ public final class StorageVolumes implements VolumeService {
   private boolean rebuild(ChunkId id, long epoch, List<VolumePart> sources) {
     pullBytes.acquireUninterruptibly(PULL_BYTES);
     try {
-      Optional<SealedChunk> made = ChunkAssembly.rebuild(id, sources, others);
+      Optional<EncryptedChunk> made = ChunkAssembly.rebuild(id, sources, others);
       made.ifPresent(chunk -> DiskThreads.run(() -> store.restore(chunk, epoch)));
       return made.isPresent();
     } finally {
@@ -224,7 +224,8 @@ public final class StorageVolumes implements VolumeService {
   /// Reads and verifies a chunk, and passes it to `consumer`.
   ///
   /// @return false if the chunk is missing or damaged on that node
-  private boolean read(ChunkService from, ChunkId id, long epoch, Consumer<SealedChunk> consumer) {
+  private boolean read(
+      ChunkService from, ChunkId id, long epoch, Consumer<EncryptedChunk> consumer) {
     ChunkContext context = ChunkContext.ofRepair(epoch);
     Optional<ChunkInfo> info = unlessDamaged(from, id, () -> from.stat(context, id));
     if (info.isEmpty()) {
@@ -233,7 +234,7 @@ public final class StorageVolumes implements VolumeService {
     int bytes = Math.min(PULL_BYTES, info.get().plainBytes());
     pullBytes.acquireUninterruptibly(bytes);
     try {
-      Optional<SealedChunk> chunk =
+      Optional<EncryptedChunk> chunk =
           unlessDamaged(from, id, () -> Optional.of(from.readWhole(context, info.get())));
       chunk.ifPresent(consumer);
       return chunk.isPresent();

@@ -18,8 +18,8 @@ import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.FencingToken;
 import dev.millrace.wire.volume.VolumeCalls;
+import dev.millrace.wire.volume.VolumeCalls.ChunkSelection;
 import dev.millrace.wire.volume.VolumeCalls.Fenced;
-import dev.millrace.wire.volume.VolumeCalls.Subject;
 import dev.millrace.wire.volume.VolumePart;
 import java.util.List;
 import java.util.Map;
@@ -60,23 +60,24 @@ final class VolumeOrders implements Registration {
     raise(FencingToken.NONE);
     this.served =
         Registration.of(
-            obey(VolumeCalls.OPEN, order -> volumes.open(order.volume(), order.epoch())),
-            obey(VolumeCalls.FENCE, order -> volumes.seal(order.volume(), order.epoch())),
-            obey(VolumeCalls.DROP, order -> volumes.drop(order.volume(), order.epoch())),
-            obey(VolumeCalls.FREE, order -> volumes.free(order.volume(), order.chunks())),
-            answer(VolumeCalls.INVENTORY, _ -> volumes.inventory()),
-            answer(
+            serveFenced(VolumeCalls.OPEN, order -> volumes.open(order.volume(), order.epoch())),
+            serveFenced(VolumeCalls.FENCE, order -> volumes.seal(order.volume(), order.epoch())),
+            serveFenced(VolumeCalls.DROP, order -> volumes.drop(order.volume(), order.epoch())),
+            serveFenced(VolumeCalls.FREE, order -> volumes.free(order.volume(), order.chunks())),
+            respond(VolumeCalls.INVENTORY, _ -> volumes.inventory()),
+            respond(
                 VolumeCalls.PULL,
                 pull ->
                     atDisk(
-                        pull.subject().volume(),
-                        () -> pull(volumes, pull.subject(), pull.source()))),
-            answer(
+                        pull.selection().volume(),
+                        () -> pull(volumes, pull.selection(), pull.source()))),
+            respond(
                 VolumeCalls.REBUILD,
                 it ->
                     atDisk(
-                        it.subject().volume(), () -> rebuild(volumes, it.subject(), it.sources()))),
-            answer(
+                        it.selection().volume(),
+                        () -> rebuild(volumes, it.selection(), it.sources()))),
+            respond(
                 VolumeCalls.CENSUS,
                 asked ->
                     atDisk(asked.volume(), () -> volumes.census(asked.volume(), ChunkSet.EMPTY))
@@ -84,18 +85,20 @@ final class VolumeOrders implements Registration {
                             asked.hashes(), asked.firstBucket(), VolumeCalls.CENSUS_PAGE_CHUNKS)));
   }
 
-  private static Subject pull(VolumeService volumes, Subject order, NodeId source) {
+  private static ChunkSelection pull(VolumeService volumes, ChunkSelection order, NodeId source) {
     ChunkSet missing = volumes.pull(order.volume(), order.epoch(), order.chunks(), source);
-    return new Subject(order.volume(), order.epoch(), missing);
+    return new ChunkSelection(order.volume(), order.epoch(), missing);
   }
 
-  private static Subject rebuild(VolumeService volumes, Subject order, List<VolumePart> sources) {
+  private static ChunkSelection rebuild(
+      VolumeService volumes, ChunkSelection order, List<VolumePart> sources) {
     ChunkSet missing = volumes.rebuild(order.volume(), order.epoch(), order.chunks(), sources);
-    return new Subject(order.volume(), order.epoch(), missing);
+    return new ChunkSelection(order.volume(), order.epoch(), missing);
   }
 
-  private Registration obey(Procedure<Fenced<Subject>, Done> procedure, Consumer<Subject> action) {
-    return answer(
+  private Registration serveFenced(
+      Procedure<Fenced<ChunkSelection>, Done> procedure, Consumer<ChunkSelection> action) {
+    return respond(
         procedure,
         order ->
             atDisk(
@@ -106,7 +109,7 @@ final class VolumeOrders implements Registration {
                 }));
   }
 
-  private <B, A> Registration answer(Procedure<Fenced<B>, A> procedure, Function<B, A> action) {
+  private <B, A> Registration respond(Procedure<Fenced<B>, A> procedure, Function<B, A> action) {
     return procedures.serve(
         procedure,
         (_, order) ->
@@ -156,7 +159,7 @@ final class VolumeOrders implements Registration {
   private synchronized FencingToken raise(FencingToken fencingToken) {
     newest = newest.isOlderThan(fencingToken) ? fencingToken : newest;
     for (DiskStore disk : disks.disks()) {
-      newest = disk.obey(view.map().cluster(), newest);
+      newest = disk.recordFencingToken(view.map().cluster(), newest);
     }
     return newest;
   }

@@ -2,7 +2,7 @@
 /// system.
 ///
 /// Start with `StorageNode`, which passes chunk reads and writes to the disks. In a cluster,
-/// `StorageDuty` also starts the node's background work. The leader's commands arrive at
+/// `StorageBackgroundTasks` also starts the node's background work. The leader's commands arrive at
 /// `VolumeOrders`, which checks their fencing token and passes them to `StorageVolumes` to open,
 /// seal, copy, list or drop a volume. A storage node in a cluster never decides on its own to
 /// delete a chunk.

@@ -4,8 +4,8 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.Id128;
 import dev.millrace.base.IdSource;
 import dev.millrace.cluster.OpenVolumes;
+import dev.millrace.content.EncryptedContentStore;
 import dev.millrace.content.LocalFiles;
-import dev.millrace.content.SealedContentStore;
 import dev.millrace.model.NodeId;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.LostChunks;
@@ -15,7 +15,7 @@ import dev.millrace.testkit.SettableClock;
 import dev.millrace.volumes.DiskStore;
 import dev.millrace.volumes.Disks;
 import dev.millrace.volumes.StoreOptions;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -29,7 +29,7 @@ public final class DiskSite implements AutoCloseable {
   public final StorageNode node;
   public final LocalStorageNodes nodes;
   public final StorageVolumes volumes;
-  public final SealedContentStore content;
+  public final EncryptedContentStore content;
   public final LocalFiles files;
 
   public DiskSite(Path folder) {
@@ -45,7 +45,8 @@ public final class DiskSite implements AutoCloseable {
     VolumeLeases leases =
         new OpenVolumes(catalog, List.of(volumes), LostChunks.NONE, new SecureRandom());
     content =
-        new SealedContentStore(catalog, nodes, leases, keys, ids, clock, new BufferPool(32 << 20));
+        new EncryptedContentStore(
+            catalog, nodes, leases, keys, ids, clock, new BufferPool(32 << 20));
     files = new LocalFiles(catalog, content, leases, ids, _ -> {});
   }
 

@@ -19,7 +19,7 @@ import dev.millrace.testkit.SampleChunks;
 import dev.millrace.volumes.DiskStore;
 import dev.millrace.volumes.Disks;
 import dev.millrace.volumes.StoreOptions;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.VolumeEpoch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -51,12 +51,13 @@ final class ShardScrubTest {
 
   @Test
   void theScrubFindsDamagedParityAndDecodesItAgain(@TempDir Path folder) throws IOException {
-    List<SealedChunk> shards = StripeCoder.cut(SampleChunks.of(new ChunkId(7, 1), 400_000), POLICY);
+    List<EncryptedChunk> shards =
+        StripeCoder.cut(SampleChunks.of(new ChunkId(7, 1), 400_000), POLICY);
     for (int node = 1; node <= 2; node++) {
       others.node(node).open(shards.get(node - 1).id().volume(), 1);
       others.node(node).put(SampleChunks.context(1), shards.get(node - 1));
     }
-    SealedChunk parity = shards.getLast();
+    EncryptedChunk parity = shards.getLast();
     Clock clock = Clock.system();
     IdSource ids = new IdSource(clock, new SplittableRandom(1));
     try (Disks disks =
@@ -90,7 +91,7 @@ final class ShardScrubTest {
                   .readWhole(SampleChunks.context(1), parity.id())
                   .orElseThrow()
                   .buffer())
-          .isEqualTo(SampleChunks.sealed(parity));
+          .isEqualTo(SampleChunks.encrypted(parity));
     }
   }
 }

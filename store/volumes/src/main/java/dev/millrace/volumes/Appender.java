@@ -5,8 +5,8 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.volumes.DiskVolume.Reservation;
-import dev.millrace.wire.SealedChunk;
-import dev.millrace.wire.volume.RecordShape;
+import dev.millrace.wire.EncryptedChunk;
+import dev.millrace.wire.volume.RecordLayout;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -32,10 +32,10 @@ final class Appender {
   /// @param epoch the epoch under which the writer leased the volume
   /// @param fullBytes the volume's size limit, or `Long.MAX_VALUE` for no limit on either its size
   ///   or its number of chunks
-  void append(List<SealedChunk> chunks, long epoch, long fullBytes) {
+  void append(List<EncryptedChunk> chunks, long epoch, long fullBytes) {
     List<PendingChunk> written = new ArrayList<>();
     try {
-      for (SealedChunk chunk : chunks) {
+      for (EncryptedChunk chunk : chunks) {
         while (!receive(chunk, epoch, fullBytes, written)) {
           finish(written);
         }
@@ -51,8 +51,8 @@ final class Appender {
   ///   deadlock, because other threads may be waiting for the chunks in `written`, so the caller
   ///   must finish those first
   private boolean receive(
-      SealedChunk chunk, long epoch, long fullBytes, List<PendingChunk> written) {
-    RecordShape shape = new RecordShape(chunk.plainBytes(), chunk.recovery().length());
+      EncryptedChunk chunk, long epoch, long fullBytes, List<PendingChunk> written) {
+    RecordLayout layout = new RecordLayout(chunk.plainBytes(), chunk.recovery().length());
     long local = chunk.id().local();
     Reservation reservation;
     volume.lock.lock();
@@ -67,7 +67,7 @@ final class Appender {
       }
       volume.checkWritable();
       volume.admission().check(epoch);
-      reservation = stored == null ? admit(local, shape, fullBytes) : null;
+      reservation = stored == null ? admit(local, layout, fullBytes) : null;
     } finally {
       volume.lock.unlock();
     }
@@ -81,7 +81,7 @@ final class Appender {
       done = written.add(new PendingChunk(local, reservation.segment(), at));
     } finally {
       if (!done) {
-        noLongerPending(local, reservation.segment(), shape);
+        noLongerPending(local, reservation.segment(), layout);
       }
     }
     return true;
@@ -94,15 +94,15 @@ final class Appender {
       written.forEach(one -> publish(one.local(), one.at()));
       volume.context.totals().appends.add(written.size());
     } finally {
-      written.forEach(one -> noLongerPending(one.local(), one.segment(), one.at().shape()));
+      written.forEach(one -> noLongerPending(one.local(), one.segment(), one.at().layout()));
       written.clear();
     }
   }
 
   /// Reserves space for a chunk that isn't stored yet, unless the volume or the disk is full.
   @GuardedBy("volume.lock")
-  private Reservation admit(long local, RecordShape shape, long fullBytes) {
-    if (volume.index.liveBytes() + shape.extentBytes() > fullBytes) {
+  private Reservation admit(long local, RecordLayout layout, long fullBytes) {
+    if (volume.index.liveBytes() + layout.extentBytes() > fullBytes) {
       throw new MillraceException(
           ErrorCode.VOLUME_FULL,
           "volume %s: has its full size of %s: take another volume"
@@ -113,17 +113,17 @@ final class Appender {
           ErrorCode.VOLUME_FULL,
           "volume " + volume.id + ": has " + MAX_CHUNKS + " chunks: take another volume");
     }
-    volume.context.space().claim(shape.extentBytes());
+    volume.context.space().claim(layout.extentBytes());
     boolean reserved = false;
     try {
-      Reservation reservation = volume.reserve(shape.extentBytes(), shape.alignmentBytes());
+      Reservation reservation = volume.reserve(layout.extentBytes(), layout.alignmentBytes());
       volume.index.expect(local);
       reservation.segment().arriving++;
       reserved = true;
       return reservation;
     } finally {
       if (!reserved) {
-        volume.context.space().release(shape.extentBytes());
+        volume.context.space().release(layout.extentBytes());
       }
     }
   }
@@ -137,8 +137,8 @@ final class Appender {
     }
   }
 
-  private void noLongerPending(long local, Segment segment, RecordShape shape) {
-    volume.context.space().release(shape.extentBytes());
+  private void noLongerPending(long local, Segment segment, RecordLayout layout) {
+    volume.context.space().release(layout.extentBytes());
     volume.lock.lock();
     try {
       volume.index.noLongerExpected(local);

@@ -1,7 +1,7 @@
 package dev.millrace.volumes;
 
 import dev.millrace.base.ByteUnits;
-import dev.millrace.wire.volume.RecordShape;
+import dev.millrace.wire.volume.RecordLayout;
 import java.nio.ByteBuffer;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
@@ -16,7 +16,7 @@ final class BufferPool {
 
   static final int MAX_BUFFERS = 16;
 
-  private static final int PAGE_BYTES = RecordShape.LARGE_ALIGNMENT_BYTES;
+  private static final int PAGE_BYTES = RecordLayout.LARGE_ALIGNMENT_BYTES;
 
   private final Semaphore permits = new Semaphore(MAX_BUFFERS);
   private final ConcurrentLinkedDeque<ByteBuffer> free = new ConcurrentLinkedDeque<>();
@@ -41,7 +41,7 @@ final class BufferPool {
     }
   }
 
-  void give(ByteBuffer buffer) {
+  void release(ByteBuffer buffer) {
     free.addFirst(buffer);
     permits.release();
   }

@@ -1,6 +1,6 @@
 package dev.millrace.volumes;
 
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.util.Optional;
 
 /// A callback that is told about each damaged chunk, and may supply a good copy.
@@ -10,5 +10,5 @@ public interface ChunkRepair {
   ChunkRepair NONE = damage -> Optional.empty();
 
   /// A good copy of the damaged chunk (same id), or empty when there is none.
-  Optional<SealedChunk> repair(Damage damage);
+  Optional<EncryptedChunk> repair(Damage damage);
 }

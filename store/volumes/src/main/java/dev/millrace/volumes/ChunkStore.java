@@ -4,7 +4,7 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.VolumeEpoch;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +40,7 @@ public interface ChunkStore extends AutoCloseable {
 
   /// Durably stores a chunk in its volume, which must be open in the given epoch. Storing the same
   /// chunk again has no effect.
-  void append(SealedChunk chunk, long epoch);
+  void append(EncryptedChunk chunk, long epoch);
 
   /// Stores several chunks, like [#append]. After a failure, any subset of them may be stored.
   default void appendAll(ChunkBatch batch, long epoch) {

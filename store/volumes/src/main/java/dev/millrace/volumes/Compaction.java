@@ -2,7 +2,7 @@ package dev.millrace.volumes;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.RecordHeader;
 import dev.millrace.wire.volume.SegmentHeader;
 import java.io.IOException;
@@ -83,7 +83,7 @@ final class Compaction {
       long worthwhile = volume.context.options().segmentBytes() / 4;
       for (Segment segment : segments.all()) {
         boolean mostlyGarbage = segment.garbageBytes() * 2 > segment.usedBytes();
-        if (mostlyGarbage && segment.usedBytes() >= worthwhile && segment.ledger.idle()) {
+        if (mostlyGarbage && segment.usedBytes() >= worthwhile && segment.extentTracker.idle()) {
           segments.seal(segment);
         }
         if (segments.sealed(segment) && (mostlyGarbage || segment.usedBytes() == 0)) {
@@ -123,7 +123,7 @@ final class Compaction {
           // tombstone, but it wouldn't cover a copy written now.
           if (entry.at().equals(volume.locate(entry.id()))) {
             batch.add(copy(source, entry));
-            bytes += entry.at().shape().extentBytes();
+            bytes += entry.at().layout().extentBytes();
           }
         }
         if (!batch.isEmpty()) {
@@ -133,7 +133,7 @@ final class Compaction {
         done = true;
       } finally {
         if (!done) {
-          disown(batch);
+          deleteUnpublishedCopies(batch);
         }
       }
     } finally {
@@ -152,7 +152,7 @@ final class Compaction {
   }
 
   /// Writes tombstones for the copies in a failed batch that were never published.
-  private void disown(List<Copy> batch) {
+  private void deleteUnpublishedCopies(List<Copy> batch) {
     List<TombstoneTarget> targets = new ArrayList<>();
     for (Copy copy : batch) {
       if (!published.contains(copy)) {
@@ -167,16 +167,16 @@ final class Compaction {
   private Copy copy(Segment source, VolumeIndex.Entry entry) throws IOException, DamagedRecord {
     Location at = entry.at();
     RecordFile records = volume.context.records();
-    SealedChunk chunk;
+    EncryptedChunk chunk;
     try {
-      int sealedBytes = readWhole(source, entry, at);
+      int encryptedBytes = readWhole(source, entry, at);
       chunk =
-          new SealedChunk(
+          new EncryptedChunk(
               entry.id(),
-              at.shape().plainBytes(),
+              at.layout().plainBytes(),
               records.readRecovery(source, entry.id(), at),
               scratch,
-              sealedBytes);
+              encryptedBytes);
     } catch (DamagedRecord e) {
       if (at.equals(volume.locate(entry.id()))) {
         volume.damaged(entry.id(), source, e);
@@ -187,20 +187,20 @@ final class Compaction {
           ErrorCode.BUSY, source.path() + ": chunk " + entry.id() + " was deleted: try again", e);
     }
     DiskVolume.Reservation reservation =
-        volume.lockAndReserve(at.shape().extentBytes(), at.shape().alignmentBytes());
+        volume.lockAndReserve(at.layout().extentBytes(), at.layout().alignmentBytes());
     Location copied = volume.writeChunk(reservation, chunk, at.sequence());
     return new Copy(entry, reservation.segment(), copied);
   }
 
   private int readWhole(Segment segment, VolumeIndex.Entry entry, Location at)
       throws IOException, DamagedRecord {
-    if (scratch.length < at.shape().sealedBytes()) {
-      scratch = new byte[at.shape().sealedBytes()];
+    if (scratch.length < at.layout().encryptedBytes()) {
+      scratch = new byte[at.layout().encryptedBytes()];
     }
     return volume
         .context
         .records()
-        .readFrames(segment, entry.id(), at, 0, at.shape().frameCount(), scratch);
+        .readFrames(segment, entry.id(), at, 0, at.layout().frameCount(), scratch);
   }
 
   private void publish(List<Copy> batch) throws IOException, DamagedRecord {
@@ -213,7 +213,7 @@ final class Compaction {
       if (volume.movePublished(copy.entry().id().local(), copy.entry().at(), copy.at())) {
         published.add(copy);
         movedChunks++;
-        movedBytes += copy.at().shape().extentBytes();
+        movedBytes += copy.at().layout().extentBytes();
       } else {
         targets.add(TombstoneTarget.ofRecord(copy.entry().id().local(), copy.at()));
       }
@@ -267,7 +267,7 @@ final class Compaction {
       return null;
     }
     Location at =
-        new Location(chunk.sequence(), segment.number(), chunk.place().offset(), chunk.shape());
+        new Location(chunk.sequence(), segment.number(), chunk.place().offset(), chunk.layout());
     Location current = volume.locate(chunk.id());
     return current != null && current.samePlace(at)
         ? null

@@ -40,7 +40,7 @@ final class DamagedChunks {
 
   void addUnnoted(long findings) {
     unnoted.addAndGet(findings);
-    volume.figures.changed();
+    volume.statsCache.changed();
   }
 
   /// Returns the number of findings. It grows with each new finding, which triggers a new census of
@@ -65,7 +65,7 @@ final class DamagedChunks {
 
   private void count(int chunks) {
     volume.context.budget().damagedChunks.add(chunks);
-    volume.figures.changed();
+    volume.statsCache.changed();
   }
 
   Set<Long> locals() {

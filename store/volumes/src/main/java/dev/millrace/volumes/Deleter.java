@@ -1,7 +1,7 @@
 package dev.millrace.volumes;
 
 import dev.millrace.model.ChunkId;
-import dev.millrace.wire.volume.RecordShape;
+import dev.millrace.wire.volume.RecordLayout;
 import java.io.IOException;
 import java.util.List;
 import org.slf4j.Logger;
@@ -49,7 +49,7 @@ final class Deleter {
       if (!volume.index.remove(chunk.local(), at)) {
         return false;
       }
-      volume.sound(chunk);
+      volume.clearDamage(chunk);
       return true;
     } finally {
       volume.lock.unlock();
@@ -64,10 +64,10 @@ final class Deleter {
       return;
     }
     long from =
-        RecordShape.align(
-            at.offset() + RecordShape.GRANULE_BYTES, RecordShape.LARGE_ALIGNMENT_BYTES);
-    long end = at.offset() + at.shape().extentBytes();
-    long to = end & -RecordShape.LARGE_ALIGNMENT_BYTES;
+        RecordLayout.align(
+            at.offset() + RecordLayout.GRANULE_BYTES, RecordLayout.LARGE_ALIGNMENT_BYTES);
+    long end = at.offset() + at.layout().extentBytes();
+    long to = end & -RecordLayout.LARGE_ALIGNMENT_BYTES;
     try {
       if (from < to && !segment.file.punch(from, to)) {
         LOG.debug("event=punch-unsupported file={}", segment.path());

@@ -127,15 +127,15 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
   Optional<FencingToken> fencingToken(ClusterId cluster) {
     Path file = path.resolve(FENCING_TOKEN);
     try {
-      Optional<FencingToken.Kept> kept =
+      Optional<FencingToken.FileContents> contents =
           io.exists(file) ? FencingToken.decode(readSmall(io, file)) : Optional.empty();
-      if (kept.isPresent() && !kept.get().cluster().equals(cluster)) {
+      if (contents.isPresent() && !contents.get().cluster().equals(cluster)) {
         throw new MillraceException(
             ErrorCode.ACCESS_DENIED,
             "disk %s: belongs to cluster %s, this is %s: remove it from the configuration, or empty it"
-                .formatted(path, kept.get().cluster(), cluster));
+                .formatted(path, contents.get().cluster(), cluster));
       }
-      return kept.map(FencingToken.Kept::fencingToken);
+      return contents.map(FencingToken.FileContents::fencingToken);
     } catch (IOException e) {
       throw IoFailure.explain("read", file, e);
     }

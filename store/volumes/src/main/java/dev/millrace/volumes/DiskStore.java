@@ -15,7 +15,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.FencingToken;
 import dev.millrace.wire.volume.VolumeEpoch;
@@ -48,8 +48,8 @@ import org.slf4j.LoggerFactory;
 public final class DiskStore implements ChunkStore {
   private static final Logger LOG = LoggerFactory.getLogger(DiskStore.class);
 
-  final CallTimes reads;
-  final CallTimes writes;
+  final DiskLatencyTracker reads;
+  final DiskLatencyTracker writes;
   private final DiskFolder folder;
   private final VolumeContext context;
   private final ExecutorService syncs;
@@ -69,8 +69,8 @@ public final class DiskStore implements ChunkStore {
       StoreBudget budget) {
     this.folder = folder;
     this.folderLock = folderLock;
-    this.reads = new CallTimes(Clock.system());
-    this.writes = new CallTimes(Clock.system());
+    this.reads = new DiskLatencyTracker(Clock.system());
+    this.writes = new DiskLatencyTracker(Clock.system());
     this.syncs =
         // house: reused between syncs; at most one thread a segment, and they have names
         Executors.newCachedThreadPool(
@@ -161,7 +161,7 @@ public final class DiskStore implements ChunkStore {
   ///
   /// @return the newer of `offered` and the token that the disk already had
   /// @throws MillraceException ACCESS_DENIED if the disk belongs to another cluster
-  public synchronized FencingToken obey(ClusterId cluster, FencingToken offered) {
+  public synchronized FencingToken recordFencingToken(ClusterId cluster, FencingToken offered) {
     FencingToken known =
         fencingToken != null ? fencingToken : folder.fencingToken(cluster).orElse(null);
     if (known == null || known.isOlderThan(offered)) {
@@ -245,7 +245,7 @@ public final class DiskStore implements ChunkStore {
   }
 
   @Override
-  public void append(SealedChunk chunk, long epoch) {
+  public void append(EncryptedChunk chunk, long epoch) {
     write(volumeOf(chunk.id()), volume -> volume.append(List.of(chunk), epoch, volumeBytes()));
   }
 
@@ -254,12 +254,12 @@ public final class DiskStore implements ChunkStore {
     write(batch.volume(), volume -> volume.append(batch.chunks(), epoch, volumeBytes()));
   }
 
-  void restore(List<SealedChunk> copies, long epoch) {
+  void restore(List<EncryptedChunk> copies, long epoch) {
     write(
         volumeOf(copies.getFirst().id()),
         volume -> {
           volume.admission().check(epoch);
-          for (SealedChunk copy : copies) {
+          for (EncryptedChunk copy : copies) {
             if (volume.contains(copy.id()) && !volume.damaged.isIntact(copy.id())) {
               volume.delete(copy.id());
             }
@@ -273,7 +273,7 @@ public final class DiskStore implements ChunkStore {
 
   private void write(VolumeId id, Consumer<DiskVolume> action) {
     if (!tryWrite(id, action)) {
-      throw Admission.stale(id, "is not on disk " + folder.path());
+      throw WriteAdmission.stale(id, "is not on disk " + folder.path());
     }
   }
 

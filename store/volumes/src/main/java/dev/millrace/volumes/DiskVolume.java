@@ -5,10 +5,10 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.VolumeId;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.IndexManifest;
 import dev.millrace.wire.volume.RecordHeader;
-import dev.millrace.wire.volume.RecordShape;
+import dev.millrace.wire.volume.RecordLayout;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -50,7 +50,7 @@ final class DiskVolume {
   final Path folder;
   final VolumeContext context;
   final ReentrantLock lock = new ReentrantLock();
-  final VolumeFigures figures = new VolumeFigures(this);
+  final VolumeStatsCache statsCache = new VolumeStatsCache(this);
 
   /// Signalled when a pending append finishes or fails.
   final Condition arrived = lock.newCondition();
@@ -75,7 +75,7 @@ final class DiskVolume {
   final SegmentSet segments;
 
   private final VolumeReader reader;
-  private final Admission admission;
+  private final WriteAdmission admission;
   final DamagedChunks damaged = new DamagedChunks(this);
 
   private volatile @Nullable String readOnly;
@@ -92,7 +92,7 @@ final class DiskVolume {
     this.segments = new SegmentSet(this);
     this.index = new VolumeIndex(this, segments);
     this.reader = new VolumeReader(this);
-    this.admission = new Admission(this);
+    this.admission = new WriteAdmission(this);
     context.budget().volumeHeapBytes.add(StoreBudget.VOLUME_HEAP_BYTES);
   }
 
@@ -110,10 +110,10 @@ final class DiskVolume {
 
   void endChange() {
     changing.readLock().unlock();
-    figures.changed();
+    statsCache.changed();
   }
 
-  Admission admission() {
+  WriteAdmission admission() {
     return admission;
   }
 
@@ -125,7 +125,7 @@ final class DiskVolume {
 
   /// Writes the chunks in order, and syncs them together. If a chunk fails, the chunks before it
   /// are still stored.
-  void append(List<SealedChunk> chunks, long epoch, long fullBytes) {
+  void append(List<EncryptedChunk> chunks, long epoch, long fullBytes) {
     beginChange();
     try {
       new Appender(this).append(chunks, epoch, fullBytes);
@@ -145,7 +145,7 @@ final class DiskVolume {
   /// Replaces a damaged chunk with a good copy. Does nothing if the chunk has been deleted.
   ///
   /// @return whether the copy was stored
-  boolean replace(SealedChunk copy) {
+  boolean replace(EncryptedChunk copy) {
     beginChange();
     try {
       return writeInPlaceOfOld(copy);
@@ -154,8 +154,8 @@ final class DiskVolume {
     }
   }
 
-  private boolean writeInPlaceOfOld(SealedChunk copy) {
-    RecordShape shape = new RecordShape(copy.plainBytes(), copy.recovery().length());
+  private boolean writeInPlaceOfOld(EncryptedChunk copy) {
+    RecordLayout layout = new RecordLayout(copy.plainBytes(), copy.recovery().length());
     long local = copy.id().local();
     Reservation reservation;
     Location old;
@@ -166,7 +166,7 @@ final class DiskVolume {
       if (old == null) {
         return false;
       }
-      reservation = reserve(shape.extentBytes(), shape.alignmentBytes());
+      reservation = reserve(layout.extentBytes(), layout.alignmentBytes());
     } finally {
       lock.unlock();
     }
@@ -182,14 +182,14 @@ final class DiskVolume {
   }
 
   /// The space reserved for a record in a segment, and the record's sequence number.
-  record Reservation(Segment segment, ExtentLedger.Extent extent, long sequence) {}
+  record Reservation(Segment segment, ExtentTracker.Extent extent, long sequence) {}
 
   @GuardedBy("lock")
   Reservation reserve(int extentBytes, int alignmentBytes) {
     Segment segment = segments.activeFor(extentBytes, alignmentBytes);
     context.unsaved().add(this, extentBytes);
     return new Reservation(
-        segment, segment.ledger.reserve(extentBytes, alignmentBytes), index.takeSequence());
+        segment, segment.extentTracker.reserve(extentBytes, alignmentBytes), index.takeSequence());
   }
 
   /// Takes the lock, checks that the volume is writable, and reserves space for a record.
@@ -204,7 +204,7 @@ final class DiskVolume {
   }
 
   /// Writes a chunk into its reserved space, without syncing it.
-  Location writeChunk(Reservation reservation, SealedChunk chunk, long sequence) {
+  Location writeChunk(Reservation reservation, EncryptedChunk chunk, long sequence) {
     Segment segment = reservation.segment();
     long offset = reservation.extent().offset;
     write(
@@ -215,7 +215,7 @@ final class DiskVolume {
         sequence,
         segment.number(),
         offset,
-        new RecordShape(chunk.plainBytes(), chunk.recovery().length()));
+        new RecordLayout(chunk.plainBytes(), chunk.recovery().length()));
   }
 
   private RecordHeader.Place place(Reservation reservation) {
@@ -259,7 +259,7 @@ final class DiskVolume {
     lock.lock();
     try {
       segments.wrote(record);
-      reservation.segment().ledger.written(reservation.extent());
+      reservation.segment().extentTracker.written(reservation.extent());
     } finally {
       lock.unlock();
     }
@@ -270,13 +270,13 @@ final class DiskVolume {
   /// contents as an unfinished write.
   private void giveUp(Reservation reservation, boolean touched) {
     Segment segment = reservation.segment();
-    ExtentLedger.Extent extent = reservation.extent();
+    ExtentTracker.Extent extent = reservation.extent();
     try {
       lock.lock();
       try {
-        if (segment.ledger.retract(extent)) {
+        if (segment.extentTracker.retract(extent)) {
           if (touched) {
-            segment.file.truncate(segment.ledger.tail());
+            segment.file.truncate(segment.extentTracker.tail());
           }
           return;
         }
@@ -334,7 +334,7 @@ final class DiskVolume {
     Set<Segment> written = new HashSet<>();
     for (TombstoneTarget target : targets) {
       Reservation reservation =
-          lockAndReserve(RecordShape.GRANULE_BYTES, RecordShape.GRANULE_BYTES);
+          lockAndReserve(RecordLayout.GRANULE_BYTES, RecordLayout.GRANULE_BYTES);
       RecordHeader tombstone =
           new RecordHeader.Tombstone(
               new ChunkId(id.value(), target.local()),
@@ -392,11 +392,11 @@ final class DiskVolume {
 
   void markDamaged(ChunkId chunk) {
     damaged.add(chunk.local());
-    figures.changed();
+    statsCache.changed();
   }
 
   /// Removes a chunk from the set of damaged chunks, after it has been read in full or deleted.
-  void sound(ChunkId chunk) {
+  void clearDamage(ChunkId chunk) {
     damaged.remove(chunk.local());
   }
 
@@ -481,7 +481,7 @@ final class DiskVolume {
   /// as damaged.
   void turnUnreadable() {
     unreadable = true;
-    figures.changed();
+    statsCache.changed();
   }
 
   boolean isUnreadable() {
@@ -504,7 +504,7 @@ final class DiskVolume {
   }
 
   VolumeUsage usage() {
-    return figures.read().usage();
+    return statsCache.read().usage();
   }
 
   /// Closes the volume's files if it is empty and no append is pending. Returns whether it did.

@@ -8,7 +8,7 @@ import dev.millrace.model.DiskInfo;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.VolumeEpoch;
 import java.nio.file.Path;
@@ -114,7 +114,7 @@ public final class Disks implements ChunkStore {
     Map<String, Duration> slow = new HashMap<>();
     for (DiskStore disk : disks) {
       Stream.of(disk.reads.delay(), disk.writes.delay())
-          .filter(CallTimes::isSlow)
+          .filter(DiskLatencyTracker::isSlow)
           .max(Comparator.naturalOrder())
           .ifPresent(delay -> slow.put(disk.path().toString(), delay));
     }
@@ -169,7 +169,7 @@ public final class Disks implements ChunkStore {
     for (var other = claim(volume, own); other != null; other = claim(volume, own)) {
       if (!other
           .copy()
-          .completeOnTimeout(false, CallTimes.SLOW.toSeconds(), TimeUnit.SECONDS)
+          .completeOnTimeout(false, DiskLatencyTracker.SLOW.toSeconds(), TimeUnit.SECONDS)
           .join()) {
         throw new MillraceException(
             ErrorCode.UNAVAILABLE,
@@ -223,7 +223,7 @@ public final class Disks implements ChunkStore {
   }
 
   @Override
-  public void append(SealedChunk chunk, long epoch) {
+  public void append(EncryptedChunk chunk, long epoch) {
     append(chunk.id().volume(), disk -> disk.append(chunk, epoch));
   }
 
@@ -252,14 +252,14 @@ public final class Disks implements ChunkStore {
   private DiskStore receiver(VolumeId volume) {
     DiskStore disk = holding(volume);
     if (disk == null) {
-      throw Admission.stale(volume, "is on no disk of this node");
+      throw WriteAdmission.stale(volume, "is on no disk of this node");
     }
     return disk;
   }
 
   /// Stores another member's copy of a chunk that is missing or damaged on this node, and verifies
   /// it by reading it back. Fails like [#append], but never with VOLUME_FULL.
-  public void restore(SealedChunk copy, long epoch) {
+  public void restore(EncryptedChunk copy, long epoch) {
     receiver(copy.id().volume()).restore(List.of(copy), epoch);
   }
 
@@ -328,7 +328,8 @@ public final class Disks implements ChunkStore {
     return disks.stream()
         .filter(disk -> !but.contains(disk) && disk.info().writable())
         .max(
-            Comparator.comparing((DiskStore disk) -> !CallTimes.isSlow(disk.writes.delay()))
+            Comparator.comparing(
+                    (DiskStore disk) -> !DiskLatencyTracker.isSlow(disk.writes.delay()))
                 .thenComparingLong(Disks::furtherVolumes)
                 .thenComparing(disk -> disk.usage().volumes(), Comparator.reverseOrder()))
         .orElse(null);

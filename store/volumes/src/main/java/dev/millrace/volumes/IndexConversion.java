@@ -3,7 +3,7 @@ package dev.millrace.volumes;
 import dev.millrace.wire.volume.IndexCodec;
 import dev.millrace.wire.volume.IndexEntry;
 import dev.millrace.wire.volume.IndexManifest;
-import dev.millrace.wire.volume.RecordShape;
+import dev.millrace.wire.volume.RecordLayout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -78,7 +78,7 @@ final class IndexConversion {
       file.read(block.clear(), head.encodedBytes() + offset);
     }
     IndexEntry entry = IndexEntry.decode(block, (int) (offset % BLOCK_BYTES));
-    long bytes = new RecordShape(entry.plainBytes(), entry.recoveryBytes()).extentBytes();
+    long bytes = new RecordLayout(entry.plainBytes(), entry.recoveryBytes()).extentBytes();
     liveBytes.merge(entry.segment(), bytes, Long::sum);
     return entry;
   }

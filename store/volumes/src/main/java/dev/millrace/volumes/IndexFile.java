@@ -7,7 +7,7 @@ import dev.millrace.wire.volume.IndexEntry;
 import dev.millrace.wire.volume.IndexManifest;
 import dev.millrace.wire.volume.RecordCodec;
 import dev.millrace.wire.volume.RecordHeader;
-import dev.millrace.wire.volume.RecordShape;
+import dev.millrace.wire.volume.RecordLayout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -181,11 +181,11 @@ final class IndexFile {
     if (segment == null) {
       return;
     }
-    byte[] bytes = new byte[RecordShape.GRANULE_BYTES];
+    byte[] bytes = new byte[RecordLayout.GRANULE_BYTES];
     segment.file.read(ByteBuffer.wrap(bytes), last.offset());
     RecordHeader header =
         switch (RecordCodec.decode(bytes, 0, segment.siteAt(last.offset()))) {
-          case Decoded.Whole<RecordHeader>(RecordHeader whole) -> whole;
+          case Decoded.Intact<RecordHeader>(RecordHeader whole) -> whole;
           case Decoded.Damaged<RecordHeader>(var _, RecordHeader corrected) -> corrected;
           case Decoded.Blank<RecordHeader>() -> null;
         };

@@ -53,7 +53,7 @@ final class IndexReplay implements AutoCloseable {
       case RecordHeader.Chunk chunk ->
           add(
               new Location(
-                      chunk.sequence(), segment.number(), chunk.place().offset(), chunk.shape())
+                      chunk.sequence(), segment.number(), chunk.place().offset(), chunk.layout())
                   .entry(chunk.id().local()));
       case RecordHeader.Tombstone it -> {
         segment.addTombstone(it.targetSegment());

@@ -1,11 +1,11 @@
 package dev.millrace.volumes;
 
 import dev.millrace.wire.volume.IndexEntry;
-import dev.millrace.wire.volume.RecordShape;
+import dev.millrace.wire.volume.RecordLayout;
 import org.jspecify.annotations.Nullable;
 
 /// The position and shape of a chunk's record within a volume.
-record Location(long sequence, long segment, long offset, RecordShape shape) {
+record Location(long sequence, long segment, long offset, RecordLayout layout) {
   /// Returns the entry's location, or null if the entry is null or a deletion.
   static @Nullable Location of(@Nullable IndexEntry entry) {
     return entry == null || entry.isDeletion()
@@ -14,7 +14,7 @@ record Location(long sequence, long segment, long offset, RecordShape shape) {
             entry.sequence(),
             entry.segment(),
             entry.offset(),
-            new RecordShape(entry.plainBytes(), entry.recoveryBytes()));
+            new RecordLayout(entry.plainBytes(), entry.recoveryBytes()));
   }
 
   IndexEntry entry(long local) {
@@ -22,8 +22,8 @@ record Location(long sequence, long segment, long offset, RecordShape shape) {
         local,
         sequence,
         IndexEntry.place(segment, offset),
-        shape.plainBytes(),
-        shape.recoveryBytes());
+        layout.plainBytes(),
+        layout.recoveryBytes());
   }
 
   boolean samePlace(Location other) {

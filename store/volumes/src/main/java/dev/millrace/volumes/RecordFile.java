@@ -4,17 +4,17 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
 import dev.millrace.model.ChunkId;
 import dev.millrace.wire.Crc;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.Decoded;
 import dev.millrace.wire.volume.RecordCodec;
 import dev.millrace.wire.volume.RecordHeader;
-import dev.millrace.wire.volume.RecordShape;
+import dev.millrace.wire.volume.RecordLayout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /// Writes records to segment files, and reads chunk records back while verifying their checksums.
 final class RecordFile {
-  private static final byte[] ZEROS = new byte[RecordShape.LARGE_ALIGNMENT_BYTES];
+  private static final byte[] ZEROS = new byte[RecordLayout.LARGE_ALIGNMENT_BYTES];
 
   /// The most chunk data that is written at once. It leaves space in the buffer for the padding
   /// after the last frame.
@@ -28,29 +28,29 @@ final class RecordFile {
 
   /// Writes a chunk's complete record. If it doesn't fit in one buffer, the frames are written
   /// first and the header last, so that a failed write leaves no header.
-  void write(Segment segment, RecordHeader.Place place, SealedChunk chunk, long sequence)
+  void write(Segment segment, RecordHeader.Place place, EncryptedChunk chunk, long sequence)
       throws IOException {
-    RecordShape shape = new RecordShape(chunk.plainBytes(), chunk.recovery().length());
-    byte[] meta = encodeMeta(place, chunk, sequence, shape);
+    RecordLayout layout = new RecordLayout(chunk.plainBytes(), chunk.recovery().length());
+    byte[] meta = encodeMeta(place, chunk, sequence, layout);
     ByteBuffer buffer = buffers.take();
     try {
-      if (shape.extentBytes() <= BufferPool.BUFFER_BYTES) {
-        buffer.put(meta).put(chunk.buffer(), 0, chunk.sealedBytes());
-        pad(buffer, shape.extentBytes() - buffer.position());
+      if (layout.extentBytes() <= BufferPool.BUFFER_BYTES) {
+        buffer.put(meta).put(chunk.buffer(), 0, chunk.encryptedBytes());
+        pad(buffer, layout.extentBytes() - buffer.position());
         segment.file.write(buffer.flip(), place.offset());
         return;
       }
-      for (int from = 0; from < chunk.sealedBytes(); from += PIECE_BYTES) {
-        int length = Math.min(PIECE_BYTES, chunk.sealedBytes() - from);
+      for (int from = 0; from < chunk.encryptedBytes(); from += PIECE_BYTES) {
+        int length = Math.min(PIECE_BYTES, chunk.encryptedBytes() - from);
         buffer.clear().put(chunk.buffer(), from, length);
-        if (from + length == chunk.sealedBytes()) {
-          pad(buffer, shape.extentBytes() - shape.dataOffset() - chunk.sealedBytes());
+        if (from + length == chunk.encryptedBytes()) {
+          pad(buffer, layout.extentBytes() - layout.dataOffset() - chunk.encryptedBytes());
         }
-        segment.file.write(buffer.flip(), place.offset() + shape.dataOffset() + from);
+        segment.file.write(buffer.flip(), place.offset() + layout.dataOffset() + from);
       }
       segment.file.write(buffer.clear().put(meta).flip(), place.offset());
     } finally {
-      buffers.give(buffer);
+      buffers.release(buffer);
     }
   }
 
@@ -59,14 +59,14 @@ final class RecordFile {
   }
 
   private static byte[] encodeMeta(
-      RecordHeader.Place place, SealedChunk chunk, long sequence, RecordShape shape) {
-    byte[] meta = new byte[shape.dataOffset()];
-    RecordCodec.writeTable(chunk, shape, meta, 0);
+      RecordHeader.Place place, EncryptedChunk chunk, long sequence, RecordLayout layout) {
+    byte[] meta = new byte[layout.dataOffset()];
+    RecordCodec.writeTable(chunk, layout, meta, 0);
     System.arraycopy(
-        chunk.recovery().toArray(), 0, meta, RecordCodec.HEADER_BYTES, shape.recoveryBytes());
-    int bodyCrc = RecordCodec.bodyCrc(shape, meta, 0);
+        chunk.recovery().toArray(), 0, meta, RecordCodec.HEADER_BYTES, layout.recoveryBytes());
+    int bodyCrc = RecordCodec.bodyCrc(layout, meta, 0);
     RecordCodec.encode(
-        new RecordHeader.Chunk(chunk.id(), sequence, shape, bodyCrc, place), meta, 0);
+        new RecordHeader.Chunk(chunk.id(), sequence, layout, bodyCrc, place), meta, 0);
     return meta;
   }
 
@@ -77,7 +77,7 @@ final class RecordFile {
       buffer.put(RecordCodec.encode(header));
       segment.file.write(buffer.flip(), header.place().offset());
     } finally {
-      buffers.give(buffer);
+      buffers.release(buffer);
     }
   }
 
@@ -94,7 +94,7 @@ final class RecordFile {
         file.write(buffer.flip(), at);
       }
     } finally {
-      buffers.give(buffer);
+      buffers.release(buffer);
     }
   }
 
@@ -104,18 +104,18 @@ final class RecordFile {
   int readFrames(
       Segment segment, ChunkId id, Location at, int firstFrame, int frameCount, byte[] target)
       throws IOException, DamagedRecord {
-    RecordShape shape = at.shape();
-    int from = shape.frameOffset(firstFrame);
-    int to = shape.frameOffset(firstFrame + frameCount);
+    RecordLayout layout = at.layout();
+    int from = layout.frameOffset(firstFrame);
+    int to = layout.frameOffset(firstFrame + frameCount);
     Check.that(to - from <= target.length, "%d bytes into %d", to - from, target.length);
     ByteBuffer buffer = buffers.take();
     try {
-      boolean oneRead = to <= BufferPool.BUFFER_BYTES && !shape.large();
+      boolean oneRead = to <= BufferPool.BUFFER_BYTES && !layout.large();
       byte[] meta = readMeta(segment, id, at, buffer, oneRead ? to : 0);
       // One frame at a time, so that its bytes are still in the CPU cache when they are checked.
       for (int frame = firstFrame; frame < firstFrame + frameCount; frame++) {
-        int start = shape.frameOffset(frame);
-        int length = shape.frameOffset(frame + 1) - start;
+        int start = layout.frameOffset(frame);
+        int length = layout.frameOffset(frame + 1) - start;
         if (!oneRead) {
           readFully(segment, at.offset() + start, buffer.clear().limit(length));
         }
@@ -124,7 +124,7 @@ final class RecordFile {
       }
       return to - from;
     } finally {
-      buffers.give(buffer);
+      buffers.release(buffer);
     }
   }
 
@@ -133,9 +133,9 @@ final class RecordFile {
     ByteBuffer buffer = buffers.take();
     try {
       byte[] meta = readMeta(segment, id, at, buffer, 0);
-      return Bytes.copyOf(meta, RecordCodec.HEADER_BYTES, at.shape().recoveryBytes());
+      return Bytes.copyOf(meta, RecordCodec.HEADER_BYTES, at.layout().recoveryBytes());
     } finally {
-      buffers.give(buffer);
+      buffers.release(buffer);
     }
   }
 
@@ -144,24 +144,24 @@ final class RecordFile {
   private static byte[] readMeta(
       Segment segment, ChunkId id, Location at, ByteBuffer buffer, int wanted)
       throws IOException, DamagedRecord {
-    RecordShape shape = at.shape();
-    int metaBytes = Math.max(shape.metaBytes(), RecordShape.GRANULE_BYTES);
+    RecordLayout layout = at.layout();
+    int metaBytes = Math.max(layout.metaBytes(), RecordLayout.GRANULE_BYTES);
     int length = Math.max(metaBytes, wanted);
     int got = segment.file.read(buffer.clear().limit(length), at.offset());
-    if (got < shape.metaBytes() || got < wanted) {
+    if (got < layout.metaBytes() || got < wanted) {
       throw new DamagedRecord("end: the file ends within the record", at.offset() + got);
     }
     byte[] meta = new byte[metaBytes];
     buffer.get(0, meta, 0, Math.min(got, metaBytes));
     switch (RecordCodec.decode(meta, 0, segment.siteAt(at.offset()))) {
-      case Decoded.Whole<RecordHeader>(RecordHeader header) -> {
+      case Decoded.Intact<RecordHeader>(RecordHeader header) -> {
         if (!(header instanceof RecordHeader.Chunk chunk)
             || !chunk.id().equals(id)
             || chunk.sequence() != at.sequence()
-            || !chunk.shape().equals(shape)) {
+            || !chunk.layout().equals(layout)) {
           throw new DamagedRecord("header: another record is there", at.offset());
         }
-        int crc = RecordCodec.bodyCrc(shape, meta, 0);
+        int crc = RecordCodec.bodyCrc(layout, meta, 0);
         if (crc != chunk.bodyCrc()) {
           throw new DamagedRecord(
               "recovery blob or frame table: CRC32C is %08x, was %08x"
@@ -187,11 +187,11 @@ final class RecordFile {
 
   private static void verifyFrame(Location at, int frame, byte[] meta, int crc)
       throws DamagedRecord {
-    int expected = RecordCodec.frameCrc(at.shape(), frame, meta, 0);
+    int expected = RecordCodec.frameCrc(at.layout(), frame, meta, 0);
     if (crc != expected) {
       throw new DamagedRecord(
           "frame %d: CRC32C is %08x, was %08x".formatted(frame, crc, expected),
-          at.offset() + at.shape().frameOffset(frame));
+          at.offset() + at.layout().frameOffset(frame));
     }
   }
 }

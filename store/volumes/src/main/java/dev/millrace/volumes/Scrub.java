@@ -1,7 +1,7 @@
 package dev.millrace.volumes;
 
 import dev.millrace.base.MillraceException;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,25 +61,26 @@ final class Scrub {
 
   private boolean check(Segment segment, VolumeIndex.Entry entry) {
     Location at = entry.at();
-    int sealedBytes =
-        Math.min(at.shape().sealedBytes(), FRAMES_AT_A_TIME * SealedChunk.SEALED_FRAME_BYTES);
-    if (scratch.length < sealedBytes) {
-      scratch = new byte[sealedBytes];
+    int encryptedBytes =
+        Math.min(
+            at.layout().encryptedBytes(), FRAMES_AT_A_TIME * EncryptedChunk.ENCRYPTED_FRAME_BYTES);
+    if (scratch.length < encryptedBytes) {
+      scratch = new byte[encryptedBytes];
     }
     chunks++;
-    bytes += at.shape().extentBytes();
+    bytes += at.layout().extentBytes();
     try {
-      for (int frame = 0; frame < at.shape().frameCount(); frame += FRAMES_AT_A_TIME) {
-        int count = Math.min(FRAMES_AT_A_TIME, at.shape().frameCount() - frame);
+      for (int frame = 0; frame < at.layout().frameCount(); frame += FRAMES_AT_A_TIME) {
+        int count = Math.min(FRAMES_AT_A_TIME, at.layout().frameCount() - frame);
         volume.context.records().readFrames(segment, entry.id(), at, frame, count, scratch);
       }
-      volume.sound(entry.id());
+      volume.clearDamage(entry.id());
     } catch (DamagedRecord e) {
       found(segment, entry, e);
     } catch (IOException e) {
       found(segment, entry, new DamagedRecord(e, at.offset()));
     }
-    return throttle.proceed(at.shape().extentBytes());
+    return throttle.proceed(at.layout().extentBytes());
   }
 
   private void found(Segment segment, VolumeIndex.Entry entry, DamagedRecord e) {
@@ -100,7 +101,7 @@ final class Scrub {
   }
 
   private boolean repaired(VolumeIndex.Entry entry, Damage damage) {
-    Optional<SealedChunk> copy = repair.repair(damage);
+    Optional<EncryptedChunk> copy = repair.repair(damage);
     try {
       if (copy.isPresent()) {
         checkSame(entry, copy.get());
@@ -115,8 +116,8 @@ final class Scrub {
     return false;
   }
 
-  private static void checkSame(VolumeIndex.Entry entry, SealedChunk copy) {
-    if (!copy.id().equals(entry.id()) || copy.plainBytes() != entry.at().shape().plainBytes()) {
+  private static void checkSame(VolumeIndex.Entry entry, EncryptedChunk copy) {
+    if (!copy.id().equals(entry.id()) || copy.plainBytes() != entry.at().layout().plainBytes()) {
       throw MillraceException.invalid(
           "repair of chunk %s: got chunk %s of %s bytes: give a copy of the chunk itself"
               .formatted(entry.id(), copy.id(), copy.plainBytes()));

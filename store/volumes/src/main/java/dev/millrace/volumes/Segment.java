@@ -3,7 +3,7 @@ package dev.millrace.volumes;
 import dev.millrace.wire.volume.IndexManifest;
 import dev.millrace.wire.volume.RecordCodec;
 import dev.millrace.wire.volume.RecordHeader;
-import dev.millrace.wire.volume.RecordShape;
+import dev.millrace.wire.volume.RecordLayout;
 import dev.millrace.wire.volume.SegmentHeader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ final class Segment {
   final CachedFile file;
 
   /// Guarded by the volume's lock.
-  final ExtentLedger ledger;
+  final ExtentTracker extentTracker;
 
   /// The number of chunks that have reserved space here but aren't published yet. Guarded by the
   /// volume's lock.
@@ -47,7 +47,7 @@ final class Segment {
     this.volume = volume;
     this.file = file;
     this.nonce = nonce;
-    this.ledger = new ExtentLedger(SegmentHeader.BLOCK_BYTES);
+    this.extentTracker = new ExtentTracker(SegmentHeader.BLOCK_BYTES);
   }
 
   long number() {
@@ -64,7 +64,7 @@ final class Segment {
     file.sync();
     volume.lock.lock();
     try {
-      ledger.durable(through);
+      extentTracker.durable(through);
     } finally {
       volume.lock.unlock();
     }
@@ -73,7 +73,7 @@ final class Segment {
   private long writtenThrough() {
     volume.lock.lock();
     try {
-      return ledger.writtenThrough();
+      return extentTracker.writtenThrough();
     } finally {
       volume.lock.unlock();
     }
@@ -95,11 +95,11 @@ final class Segment {
   }
 
   RecordHeader.Place placeAt(long offset) {
-    return new RecordHeader.Place(nonce, offset, ledger.durableThrough());
+    return new RecordHeader.Place(nonce, offset, extentTracker.durableThrough());
   }
 
-  RecordCodec.Site siteAt(long offset) {
-    return new RecordCodec.Site(volume.id.value(), nonce, offset);
+  RecordCodec.ExpectedPosition siteAt(long offset) {
+    return new RecordCodec.ExpectedPosition(volume.id.value(), nonce, offset);
   }
 
   // The methods below require the volume's lock.
@@ -111,16 +111,16 @@ final class Segment {
   }
 
   boolean isDurable() {
-    return ledger.durableThrough() == ledger.tail();
+    return extentTracker.durableThrough() == extentTracker.tail();
   }
 
   IndexManifest.SegmentState state() {
     return new IndexManifest.SegmentState(
         number(),
         nonce,
-        ledger.tail(),
+        extentTracker.tail(),
         liveBytes,
-        markedThrough >= ledger.tail(),
+        markedThrough >= extentTracker.tail(),
         unsettled,
         tombstones);
   }
@@ -159,11 +159,11 @@ final class Segment {
     for (int ofTarget : tombstones.values()) {
       count += ofTarget;
     }
-    return RecordShape.GRANULE_BYTES * count;
+    return RecordLayout.GRANULE_BYTES * count;
   }
 
   long usedBytes() {
-    return ledger.tail() - SegmentHeader.BLOCK_BYTES;
+    return extentTracker.tail() - SegmentHeader.BLOCK_BYTES;
   }
 
   /// The bytes used by neither live chunks nor tombstones that are still needed.
@@ -174,11 +174,11 @@ final class Segment {
   /// Whether the segment is idle and durable, but has records after its last mark. A mark tells a
   /// later scan that all records before it were durable.
   boolean needsMark() {
-    return ledger.idle() && ledger.tail() > markedThrough && isDurable();
+    return extentTracker.idle() && extentTracker.tail() > markedThrough && isDurable();
   }
 
   /// Records that the segment's last record is a mark.
   void marked() {
-    markedThrough = ledger.tail();
+    markedThrough = extentTracker.tail();
   }
 }

@@ -114,16 +114,16 @@ final class SegmentRecovery {
   }
 
   private boolean torn(SegmentScan.Found found, RecordHeader.Chunk chunk) throws IOException {
-    int sealedBytes = chunk.shape().sealedBytes();
-    if (scratch.length < sealedBytes) {
-      scratch = new byte[sealedBytes];
+    int encryptedBytes = chunk.layout().encryptedBytes();
+    if (scratch.length < encryptedBytes) {
+      scratch = new byte[encryptedBytes];
     }
-    Location at = new Location(chunk.sequence(), segment.number(), found.offset(), chunk.shape());
+    Location at = new Location(chunk.sequence(), segment.number(), found.offset(), chunk.layout());
     try {
       volume
           .context
           .records()
-          .readFrames(segment, chunk.id(), at, 0, chunk.shape().frameCount(), scratch);
+          .readFrames(segment, chunk.id(), at, 0, chunk.layout().frameCount(), scratch);
       return false;
     } catch (DamagedRecord e) {
       LOG.warn(
@@ -165,7 +165,7 @@ final class SegmentRecovery {
   void resume() {
     volume.lock.lock();
     try {
-      segment.ledger.restart(Math.max(tail, SegmentHeader.BLOCK_BYTES));
+      segment.extentTracker.restart(Math.max(tail, SegmentHeader.BLOCK_BYTES));
       if (markEnd == tail) {
         segment.marked();
       }

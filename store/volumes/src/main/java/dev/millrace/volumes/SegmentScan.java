@@ -3,7 +3,7 @@ package dev.millrace.volumes;
 import dev.millrace.wire.volume.Decoded;
 import dev.millrace.wire.volume.RecordCodec;
 import dev.millrace.wire.volume.RecordHeader;
-import dev.millrace.wire.volume.RecordShape;
+import dev.millrace.wire.volume.RecordLayout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -77,7 +77,7 @@ final class SegmentScan {
     window =
         new byte
             [Math.clamp(
-                RecordShape.align(size - start, RecordShape.GRANULE_BYTES), 0, WINDOW_BYTES)];
+                RecordLayout.align(size - start, RecordLayout.GRANULE_BYTES), 0, WINDOW_BYTES)];
     long at = start;
     while (at < size) {
       int index;
@@ -88,24 +88,24 @@ final class SegmentScan {
           throw e;
         }
         addGap(at, "unreadable: " + IoFailure.text(e));
-        unreadableEnd = RecordShape.align(size, RecordShape.GRANULE_BYTES);
-        at += RecordShape.GRANULE_BYTES;
+        unreadableEnd = RecordLayout.align(size, RecordLayout.GRANULE_BYTES);
+        at += RecordLayout.GRANULE_BYTES;
         continue;
       }
       switch (RecordCodec.decode(window, index, segment.siteAt(at))) {
-        case Decoded.Whole<RecordHeader>(RecordHeader header) -> {
+        case Decoded.Intact<RecordHeader>(RecordHeader header) -> {
           unreadableEnd = Math.min(unreadableEnd, at);
           records.accept(new Found(header, null));
           at += header.extentBytes();
         }
-        case Decoded.Blank<RecordHeader>() -> at += RecordShape.GRANULE_BYTES;
+        case Decoded.Blank<RecordHeader>() -> at += RecordLayout.GRANULE_BYTES;
         case Decoded.Damaged<RecordHeader>(String what, RecordHeader corrected) -> {
           if (corrected != null) {
             records.accept(new Found(corrected, what));
             at += corrected.extentBytes();
           } else {
             addGap(at, what);
-            at += RecordShape.GRANULE_BYTES;
+            at += RecordLayout.GRANULE_BYTES;
           }
         }
       }
@@ -113,7 +113,7 @@ final class SegmentScan {
   }
 
   private void addGap(long at, String what) {
-    long to = at + RecordShape.GRANULE_BYTES;
+    long to = at + RecordLayout.GRANULE_BYTES;
     if (!gaps.isEmpty() && gaps.getLast().to() == at) {
       Gap before = gaps.removeLast();
       gaps.add(new Gap(before.from(), to, before.what()));
@@ -126,11 +126,11 @@ final class SegmentScan {
   ///
   /// @return the granule's index in the window
   private int load(long at) throws IOException {
-    if (at < windowStart || at + RecordShape.GRANULE_BYTES > windowStart + windowBytes) {
+    if (at < windowStart || at + RecordLayout.GRANULE_BYTES > windowStart + windowBytes) {
       try {
         fill(at, window.length);
       } catch (IOException _) {
-        fill(at, RecordShape.GRANULE_BYTES); // The bad sector may be further on.
+        fill(at, RecordLayout.GRANULE_BYTES); // The bad sector may be further on.
       }
     }
     return (int) (at - windowStart);

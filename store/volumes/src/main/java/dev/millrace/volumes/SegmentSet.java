@@ -3,7 +3,7 @@ package dev.millrace.volumes;
 import dev.millrace.wire.volume.IndexEntry;
 import dev.millrace.wire.volume.IndexManifest;
 import dev.millrace.wire.volume.RecordHeader;
-import dev.millrace.wire.volume.RecordShape;
+import dev.millrace.wire.volume.RecordLayout;
 import dev.millrace.wire.volume.SegmentHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -92,7 +92,7 @@ final class SegmentSet {
   long end() {
     return segments.isEmpty()
         ? 0
-        : IndexEntry.place(segments.getLast().number(), segments.getLast().ledger.tail());
+        : IndexEntry.place(segments.getLast().number(), segments.getLast().extentTracker.tail());
   }
 
   /// Ensures that new segments get numbers higher than `number`.
@@ -105,7 +105,7 @@ final class SegmentSet {
   Segment activeFor(int extentBytes, int alignmentBytes) {
     Segment current = active;
     long limit = volume.context.options().segmentBytes();
-    if (current != null && current.ledger.endAfter(extentBytes, alignmentBytes) <= limit) {
+    if (current != null && current.extentTracker.endAfter(extentBytes, alignmentBytes) <= limit) {
       return current;
     }
     Segment created = create();
@@ -122,7 +122,7 @@ final class SegmentSet {
   }
 
   boolean sealed(Segment segment) {
-    return active != segment && segment.ledger.idle() && segment.arriving == 0;
+    return active != segment && segment.extentTracker.idle() && segment.arriving == 0;
   }
 
   /// Durably creates a segment file before any record is written to it. The file gets its final
@@ -138,7 +138,7 @@ final class SegmentSet {
             volume.id.value(), number, volume.context.ids().random64(), volume.context.disk());
     Path unnamed = path.resolveSibling(path.getFileName() + Segment.NEW_SUFFIX);
     try {
-      volume.figures.changeFiles(() -> {
+      volume.statsCache.changeFiles(() -> {
         if (io.exists(path)) {
           throw io.markAbsent(path); // The store didn't create this file.
         }
@@ -171,7 +171,7 @@ final class SegmentSet {
   /// Deletes a segment that is no longer needed.
   void drop(Segment segment) throws IOException {
     seal(segment);
-    volume.figures.changeFiles(() -> {
+    volume.statsCache.changeFiles(() -> {
       segment.file.checkNotReplaced();
       volume.context.io().delete(segment.path());
       volume.context.io().syncFolder(volume.folder);
@@ -206,16 +206,16 @@ final class SegmentSet {
   }
 
   private boolean mark(Segment segment) {
-    ExtentLedger.Extent extent =
-        segment.ledger.reserve(RecordShape.GRANULE_BYTES, RecordShape.GRANULE_BYTES);
+    ExtentTracker.Extent extent =
+        segment.extentTracker.reserve(RecordLayout.GRANULE_BYTES, RecordLayout.GRANULE_BYTES);
     RecordHeader mark = new RecordHeader.Mark(volume.id.value(), segment.placeAt(extent.offset));
     try {
-      volume.figures.changeFiles(() -> volume.context.records().write(segment, mark));
-      segment.ledger.written(extent);
+      volume.statsCache.changeFiles(() -> volume.context.records().write(segment, mark));
+      segment.extentTracker.written(extent);
       segment.marked();
       return true;
     } catch (IOException e) {
-      segment.ledger.retract(extent);
+      segment.extentTracker.retract(extent);
       LOG.info("event=mark-failed file={} reason=\"{}\"", segment.path(), IoFailure.text(e));
       return false;
     }

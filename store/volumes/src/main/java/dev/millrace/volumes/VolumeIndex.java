@@ -179,7 +179,7 @@ final class VolumeIndex {
     if (at == null) {
       return;
     }
-    long bytes = (long) sign * at.shape().extentBytes();
+    long bytes = (long) sign * at.layout().extentBytes();
     chunkCount += sign;
     liveBytes += bytes;
     Segment segment = segments.get(at.segment());

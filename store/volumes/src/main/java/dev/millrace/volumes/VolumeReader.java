@@ -5,7 +5,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -26,7 +26,7 @@ final class VolumeReader {
         chunk,
         find(chunk),
         (segment, at) -> {
-          int frames = at.shape().frameCount();
+          int frames = at.layout().frameCount();
           if (firstFrame < 0 || frameCount < 1 || firstFrame > frames - frameCount) {
             throw new MillraceException(
                 ErrorCode.INVALID_RANGE,
@@ -39,7 +39,7 @@ final class VolumeReader {
                   .records()
                   .readFrames(segment, chunk, at, firstFrame, frameCount, target);
           if (frameCount == frames) {
-            volume.sound(chunk); // An earlier error may have been transient.
+            volume.clearDamage(chunk); // An earlier error may have been transient.
           }
           return length;
         });
@@ -61,9 +61,10 @@ final class VolumeReader {
   }
 
   private boolean isWhole(ChunkId chunk, Segment segment, Location at) {
-    byte[] frame = new byte[Math.min(at.shape().sealedBytes(), SealedChunk.SEALED_FRAME_BYTES)];
+    byte[] frame =
+        new byte[Math.min(at.layout().encryptedBytes(), EncryptedChunk.ENCRYPTED_FRAME_BYTES)];
     try {
-      for (int number = 0; number < at.shape().frameCount(); number++) {
+      for (int number = 0; number < at.layout().frameCount(); number++) {
         volume.context.records().readFrames(segment, chunk, at, number, 1, frame);
       }
       return true;
@@ -85,14 +86,14 @@ final class VolumeReader {
             (segment, at) ->
                 new ChunkInfo(
                     chunk,
-                    at.shape().plainBytes(),
+                    at.layout().plainBytes(),
                     volume.context.records().readRecovery(segment, chunk, at))));
   }
 
   /// Compares a chunk byte for byte with the chunk that is stored under its id.
   ///
   /// @throws MillraceException CHUNK_DIFFERS if they differ
-  void checkSame(SealedChunk chunk) {
+  void checkSame(EncryptedChunk chunk) {
     Optional<ChunkInfo> stored = stat(chunk.id());
     if (stored.isEmpty()) {
       return; // Deleted since the lookup, so treat this call as preceding the delete.
@@ -105,9 +106,9 @@ final class VolumeReader {
     }
   }
 
-  private boolean sameFrames(SealedChunk chunk) {
-    byte[] frame = new byte[Math.min(chunk.sealedBytes(), SealedChunk.SEALED_FRAME_BYTES)];
-    for (int number = 0, at = 0; at < chunk.sealedBytes(); number++) {
+  private boolean sameFrames(EncryptedChunk chunk) {
+    byte[] frame = new byte[Math.min(chunk.encryptedBytes(), EncryptedChunk.ENCRYPTED_FRAME_BYTES)];
+    for (int number = 0, at = 0; at < chunk.encryptedBytes(); number++) {
       int end = at + read(chunk.id(), number, 1, frame);
       if (!Arrays.equals(frame, 0, end - at, chunk.buffer(), at, end)) {
         return false;

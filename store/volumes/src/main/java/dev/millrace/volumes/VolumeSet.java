@@ -86,8 +86,8 @@ final class VolumeSet {
   private Opened open(VolumeId id, boolean withIndex) {
     DiskVolume volume = new DiskVolume(id, folder.volumePath(id), context);
     try {
-      VolumeOpening opening = new VolumeOpening(volume);
-      return new Opened(volume, opening.open(withIndex), opening.clean());
+      VolumeOpener volumeOpener = new VolumeOpener(volume);
+      return new Opened(volume, volumeOpener.open(withIndex), volumeOpener.clean());
     } catch (RuntimeException e) {
       volume.discard();
       if (withIndex && volume.needsRebuild()) {
@@ -253,7 +253,7 @@ final class VolumeSet {
     try {
       if (volume != null) {
         context.io().check(volume.folder);
-        for (Segment segment : volume.figures.read().segments()) {
+        for (Segment segment : volume.statsCache.read().segments()) {
           if (context.budget().files.isOpen(segment.file)) {
             segment.file.checkNotReplaced();
           }
@@ -276,7 +276,7 @@ final class VolumeSet {
       return true; // A compaction deletes files on purpose.
     }
     try {
-      List<Segment> segments = volume.figures.read().segments();
+      List<Segment> segments = volume.statsCache.read().segments();
       try {
         Set<String> names = new HashSet<>(context.io().list(volume.folder));
         return segments.stream().allMatch(segment -> names.contains(segment.file.name()));

@@ -6,9 +6,9 @@
 /// a folder of append-only segment files, and a segment is a sequence of records. The byte formats
 /// are in `dev.millrace.wire.volume`.
 ///
-/// A write goes to `Appender`, which checks the epoch with `Admission`, writes the record, waits
-/// for a shared sync (`GroupCommit`), and only then publishes the chunk in the `VolumeIndex`. A
-/// read goes to `VolumeReader`, which looks the chunk up in the index and verifies each frame's
+/// A write goes to `Appender`, which checks the epoch with `WriteAdmission`, writes the record,
+/// waits for a shared sync (`GroupCommit`), and only then publishes the chunk in the `VolumeIndex`.
+/// A read goes to `VolumeReader`, which looks the chunk up in the index and verifies each frame's
 /// checksum. A delete writes a tombstone, and `Compaction` later reclaims the space.
 ///
 /// The segments are the source of truth: the index must always be rebuildable from them.

@@ -9,7 +9,7 @@ import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.VolumeId;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -67,9 +67,9 @@ abstract class AbstractChunkStoreTest {
         Limits.CHUNK_BYTES
       })
   void whatWasAppendedIsRead(int plainBytes) {
-    SealedChunk chunk = Chunks.of(1, 42, plainBytes);
+    EncryptedChunk chunk = Chunks.of(1, 42, plainBytes);
     Chunks.append(store, chunk);
-    assertThat(Chunks.read(store, chunk)).isEqualTo(Chunks.sealed(chunk));
+    assertThat(Chunks.read(store, chunk)).isEqualTo(Chunks.encrypted(chunk));
     assertThat(store.stat(chunk.id()).orElseThrow().plainBytes()).isEqualTo(plainBytes);
     assertThat(store.stat(chunk.id()).orElseThrow().recovery()).isEqualTo(chunk.recovery());
     assertThat(store.contains(chunk.id())).isTrue();
@@ -77,15 +77,17 @@ abstract class AbstractChunkStoreTest {
 
   @Test
   void framesAreReadAlone() {
-    SealedChunk chunk = Chunks.of(3, 1, 5 * Limits.FRAME_BYTES + 77);
+    EncryptedChunk chunk = Chunks.of(3, 1, 5 * Limits.FRAME_BYTES + 77);
     Chunks.append(store, chunk);
-    byte[] target = new byte[2 * SealedChunk.SEALED_FRAME_BYTES];
+    byte[] target = new byte[2 * EncryptedChunk.ENCRYPTED_FRAME_BYTES];
     for (int first = 0; first < 6; first++) {
       int count = Math.min(2, 6 - first);
       int length = store.read(chunk.id(), first, count, target);
-      int from = first * SealedChunk.SEALED_FRAME_BYTES;
+      int from = first * EncryptedChunk.ENCRYPTED_FRAME_BYTES;
       assertThat(length)
-          .isEqualTo(Math.min(chunk.sealedBytes() - from, count * SealedChunk.SEALED_FRAME_BYTES));
+          .isEqualTo(
+              Math.min(
+                  chunk.encryptedBytes() - from, count * EncryptedChunk.ENCRYPTED_FRAME_BYTES));
       assertThat(Arrays.copyOf(target, length))
           .isEqualTo(Arrays.copyOfRange(chunk.buffer(), from, from + length));
     }
@@ -93,9 +95,9 @@ abstract class AbstractChunkStoreTest {
 
   @Test
   void framesThatAreNotThereAreRefused() {
-    SealedChunk chunk = Chunks.of(1, 1, 200_000);
+    EncryptedChunk chunk = Chunks.of(1, 1, 200_000);
     Chunks.append(store, chunk);
-    byte[] target = new byte[chunk.sealedBytes()];
+    byte[] target = new byte[chunk.encryptedBytes()];
     assertFails(ErrorCode.INVALID_RANGE, () -> store.read(chunk.id(), 0, 3, target));
     assertFails(ErrorCode.INVALID_RANGE, () -> store.read(chunk.id(), 2, 1, target));
     assertFails(ErrorCode.INVALID_RANGE, () -> store.read(chunk.id(), -1, 1, target));
@@ -106,44 +108,44 @@ abstract class AbstractChunkStoreTest {
 
   @Test
   void theSameChunkAgainIsNoFailure() {
-    SealedChunk chunk = Chunks.of(1, 1, 300_000);
+    EncryptedChunk chunk = Chunks.of(1, 1, 300_000);
     Chunks.append(store, chunk);
     Chunks.append(store, Chunks.of(1, 1, 300_000));
     assertThat(store.usage().chunks()).isEqualTo(1);
-    assertThat(Chunks.read(store, chunk)).isEqualTo(Chunks.sealed(chunk));
+    assertThat(Chunks.read(store, chunk)).isEqualTo(Chunks.encrypted(chunk));
   }
 
   @Test
   void otherBytesUnderTheSameIdAreRefused() {
-    SealedChunk chunk = Chunks.of(1, 1, 300_000);
+    EncryptedChunk chunk = Chunks.of(1, 1, 300_000);
     Chunks.append(store, chunk);
-    byte[] changed = Chunks.sealed(chunk);
+    byte[] changed = Chunks.encrypted(chunk);
     changed[changed.length - 1] ^= 1;
     assertFails(
         ErrorCode.CHUNK_DIFFERS,
         () ->
             Chunks.append(
                 store,
-                new SealedChunk(
+                new EncryptedChunk(
                     chunk.id(), chunk.plainBytes(), chunk.recovery(), changed, changed.length)));
     assertFails(
         ErrorCode.CHUNK_DIFFERS,
         () ->
             Chunks.append(
                 store,
-                new SealedChunk(
+                new EncryptedChunk(
                     chunk.id(),
                     chunk.plainBytes(),
                     Bytes.copyOf(new byte[] {1}),
                     chunk.buffer(),
-                    chunk.sealedBytes())));
+                    chunk.encryptedBytes())));
     assertFails(ErrorCode.CHUNK_DIFFERS, () -> Chunks.append(store, Chunks.of(1, 1, 200)));
-    assertThat(Chunks.read(store, chunk)).isEqualTo(Chunks.sealed(chunk));
+    assertThat(Chunks.read(store, chunk)).isEqualTo(Chunks.encrypted(chunk));
   }
 
   @Test
   void aDeletedChunkIsGoneAndItsIdIsFree() {
-    SealedChunk chunk = Chunks.of(1, 1, 100);
+    EncryptedChunk chunk = Chunks.of(1, 1, 100);
     Chunks.append(store, chunk);
     Chunks.append(store, Chunks.of(1, 2, 100));
     store.delete(chunk.id());
@@ -153,9 +155,9 @@ abstract class AbstractChunkStoreTest {
     assertThat(store.stat(chunk.id())).isEmpty();
     assertThat(store.contains(chunk.id())).isFalse();
     assertThat(store.chunks(null, 10)).containsExactly(new ChunkId(1, 2));
-    SealedChunk again = Chunks.of(1, 1, 3_000);
+    EncryptedChunk again = Chunks.of(1, 1, 3_000);
     Chunks.append(store, again);
-    assertThat(Chunks.read(store, again)).isEqualTo(Chunks.sealed(again));
+    assertThat(Chunks.read(store, again)).isEqualTo(Chunks.encrypted(again));
   }
 
   @Test
@@ -211,9 +213,9 @@ abstract class AbstractChunkStoreTest {
 
   private boolean work(long base) {
     for (int i = 0; i < 30; i++) {
-      SealedChunk chunk = Chunks.of(1 + i % 2, base + i, i % 7 == 0 ? 150_000 : 4_000);
+      EncryptedChunk chunk = Chunks.of(1 + i % 2, base + i, i % 7 == 0 ? 150_000 : 4_000);
       Chunks.append(store, chunk);
-      if (!Arrays.equals(Chunks.read(store, chunk), Chunks.sealed(chunk))) {
+      if (!Arrays.equals(Chunks.read(store, chunk), Chunks.encrypted(chunk))) {
         return false;
       }
       if (i % 3 == 0) {

@@ -9,7 +9,7 @@ import dev.millrace.base.Waits;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.ChunkBatch;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.VolumeEpoch;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,8 +45,8 @@ final class BatchFaultsTest {
     return open();
   }
 
-  private static void assertHolds(ChunkStore store, SealedChunk chunk) {
-    assertThat(Chunks.read(store, chunk)).isEqualTo(Chunks.sealed(chunk));
+  private static void assertHolds(ChunkStore store, EncryptedChunk chunk) {
+    assertThat(Chunks.read(store, chunk)).isEqualTo(Chunks.encrypted(chunk));
   }
 
   private SimulatedDisk.Fault on(SimulatedDisk.Operation operation, String message) {
@@ -80,7 +80,7 @@ final class BatchFaultsTest {
       DiskStore store = open(new StoreOptions(1L << 30, 16 << 20, 0));
       Chunks.append(store, Chunks.of(seed + 1, 1, 8_200_000));
       Chunks.append(store, Chunks.of(seed + 1, 2, 8_200_000));
-      List<SealedChunk> chunks = new ArrayList<>();
+      List<EncryptedChunk> chunks = new ArrayList<>();
       for (int local = 3; local < 13; local++) {
         chunks.add(Chunks.of(seed + 1, local, 70_000));
       }
@@ -111,7 +111,7 @@ final class BatchFaultsTest {
       }
       return null;
     });
-    SealedChunk chunk = Chunks.of(1, 2, 5_000);
+    EncryptedChunk chunk = Chunks.of(1, 2, 5_000);
     try (ExecutorService caller = Executors.newSingleThreadExecutor()) {
       Future<?> append = caller.submit(() -> store.append(chunk, 1));
       try {

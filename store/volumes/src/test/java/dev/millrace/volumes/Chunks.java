@@ -6,7 +6,7 @@ import dev.millrace.base.Id128;
 import dev.millrace.base.IdSource;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.VolumeEpoch;
 import java.util.Arrays;
 import java.util.Random;
@@ -19,33 +19,33 @@ final class Chunks {
 
   private Chunks() {}
 
-  static SealedChunk of(long volume, long local, int plainBytes) {
+  static EncryptedChunk of(long volume, long local, int plainBytes) {
     return of(new ChunkId(volume, local), plainBytes);
   }
 
-  static SealedChunk of(ChunkId id, int plainBytes) {
+  static EncryptedChunk of(ChunkId id, int plainBytes) {
     Random random = new Random(id.local() * 31 + plainBytes);
-    byte[] sealed = new byte[SealedChunk.sealedLength(plainBytes)];
-    random.nextBytes(sealed);
+    byte[] encrypted = new byte[EncryptedChunk.encryptedLength(plainBytes)];
+    random.nextBytes(encrypted);
     byte[] recovery = new byte[random.nextInt(300)];
     random.nextBytes(recovery);
-    return new SealedChunk(id, plainBytes, Bytes.copyOf(recovery), sealed, sealed.length);
+    return new EncryptedChunk(id, plainBytes, Bytes.copyOf(recovery), encrypted, encrypted.length);
   }
 
   /// Stores a chunk in its volume, which is made if it isn't there.
-  static void append(ChunkStore store, SealedChunk chunk) {
+  static void append(ChunkStore store, EncryptedChunk chunk) {
     store.enter(chunk.id().volume(), EPOCH);
     store.append(chunk, EPOCH.number());
   }
 
-  static byte[] sealed(SealedChunk chunk) {
-    return Arrays.copyOf(chunk.buffer(), chunk.sealedBytes());
+  static byte[] encrypted(EncryptedChunk chunk) {
+    return Arrays.copyOf(chunk.buffer(), chunk.encryptedBytes());
   }
 
   /// All of a chunk, as the store gives it.
-  static byte[] read(ChunkStore store, SealedChunk chunk) {
-    byte[] target = new byte[chunk.sealedBytes()];
-    int length = store.read(chunk.id(), 0, SealedChunk.frameCount(chunk.plainBytes()), target);
+  static byte[] read(ChunkStore store, EncryptedChunk chunk) {
+    byte[] target = new byte[chunk.encryptedBytes()];
+    int length = store.read(chunk.id(), 0, EncryptedChunk.frameCount(chunk.plainBytes()), target);
     return Arrays.copyOf(target, length);
   }
 

@@ -8,7 +8,7 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.VolumeId;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -26,10 +26,10 @@ final class DamageTest {
   private static final int FIRST = 4096;
 
   private final SimulatedDisk disk = new SimulatedDisk();
-  private final SealedChunk small = Chunks.of(1, 1, 5_000);
-  private final SealedChunk large = Chunks.of(1, 2, 300_000);
-  private final SealedChunk deleted = Chunks.of(1, 3, 2_000);
-  private final SealedChunk last = Chunks.of(1, 4, 7_000);
+  private final EncryptedChunk small = Chunks.of(1, 1, 5_000);
+  private final EncryptedChunk large = Chunks.of(1, 2, 300_000);
+  private final EncryptedChunk deleted = Chunks.of(1, 3, 2_000);
+  private final EncryptedChunk last = Chunks.of(1, 4, 7_000);
 
   private DiskStore open() {
     return DiskStore.open(
@@ -58,10 +58,10 @@ final class DamageTest {
     disk.remove(VOLUME.resolve("index"));
   }
 
-  private static boolean served(DiskStore store, SealedChunk chunk) {
+  private static boolean served(DiskStore store, EncryptedChunk chunk) {
     try {
       byte[] read = Chunks.read(store, chunk);
-      assertThat(Arrays.equals(read, Chunks.sealed(chunk))).as("served %s", chunk.id()).isTrue();
+      assertThat(Arrays.equals(read, Chunks.encrypted(chunk))).as("served %s", chunk.id()).isTrue();
       return true;
     } catch (MillraceException e) {
       assertThat(e.code()).as(e.getMessage()).isIn(ErrorCode.CORRUPT_DATA, ErrorCode.NO_SUCH_KEY);
@@ -134,7 +134,7 @@ final class DamageTest {
   @Test
   void everyBitOfARecordIsGuarded() {
     withoutIndex();
-    int end = FIRST + 128 + small.recovery().length() + 4 + small.sealedBytes();
+    int end = FIRST + 128 + small.recovery().length() + 4 + small.encryptedBytes();
     Random random = new Random(5);
     for (int offset = FIRST; offset < end; offset += 1 + random.nextInt(40)) {
       flipped(
@@ -153,12 +153,12 @@ final class DamageTest {
 
   @Test
   void aDamagedFrameIsNamedAndTheOthersAreRead() {
-    int secondFrame = 12_288 + 4_096 + SealedChunk.SEALED_FRAME_BYTES + 9;
+    int secondFrame = 12_288 + 4_096 + EncryptedChunk.ENCRYPTED_FRAME_BYTES + 9;
     flipped(
         secondFrame,
         0,
         store -> {
-          byte[] target = new byte[SealedChunk.SEALED_FRAME_BYTES];
+          byte[] target = new byte[EncryptedChunk.ENCRYPTED_FRAME_BYTES];
           assertThat(store.read(large.id(), 0, 1, target)).isEqualTo(target.length);
           assertThatThrownBy(() -> store.read(large.id(), 1, 1, target))
               .hasMessageContaining("frame 1: CRC32C");
@@ -283,7 +283,7 @@ final class DamageTest {
     DiskStore store = open();
     disk.failing((operation, file) ->
         operation == SimulatedDisk.Operation.SYNC ? "Input/output error" : null);
-    SealedChunk torn = Chunks.of(1, 9, 200_000);
+    EncryptedChunk torn = Chunks.of(1, 9, 200_000);
     assertFails(ErrorCode.IO_ERROR, () -> Chunks.append(store, torn));
     disk.healthy();
     byte[] contents = disk.contents(SEGMENT);

@@ -10,7 +10,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.model.VolumeId;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.VolumeEpoch;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,8 +51,8 @@ final class DiskFaultsTest {
     return open();
   }
 
-  private static void assertHolds(ChunkStore store, SealedChunk chunk) {
-    assertThat(Chunks.read(store, chunk)).isEqualTo(Chunks.sealed(chunk));
+  private static void assertHolds(ChunkStore store, EncryptedChunk chunk) {
+    assertThat(Chunks.read(store, chunk)).isEqualTo(Chunks.encrypted(chunk));
   }
 
   private SimulatedDisk.Fault on(SimulatedDisk.Operation operation, String message) {
@@ -79,7 +79,7 @@ final class DiskFaultsTest {
       assertThat(disk.space(FOLDER).usableBytes()).isEqualTo(space.usableBytes());
       assertThat(store.contains(Chunks.of(1, 2, 400_000).id())).isFalse();
     }
-    SealedChunk chunk = Chunks.of(1, 2, 400_000);
+    EncryptedChunk chunk = Chunks.of(1, 2, 400_000);
     Chunks.append(store, chunk);
     assertHolds(store, chunk);
     DiskStore again = reopen();
@@ -123,11 +123,11 @@ final class DiskFaultsTest {
   void appendsLeaveTheHeadRoomAndDeletesMayUseIt() {
     disk.capacity(40 * ByteUnits.MIB);
     DiskStore store = open(new StoreOptions(1L << 30, 16 << 20, 8 * ByteUnits.MIB));
-    List<SealedChunk> stored = new ArrayList<>();
+    List<EncryptedChunk> stored = new ArrayList<>();
     assertThatThrownBy(
             () -> {
               for (int i = 0; i < 100; i++) {
-                SealedChunk chunk = Chunks.of(1, i, 1_000_000);
+                EncryptedChunk chunk = Chunks.of(1, i, 1_000_000);
                 Chunks.append(store, chunk);
                 stored.add(chunk);
               }
@@ -138,10 +138,10 @@ final class DiskFaultsTest {
         .hasMessageContaining("8.00 MiB are reserved as head-room")
         .hasMessageContaining("free space");
     assertThat(disk.space(FOLDER).usableBytes()).isGreaterThanOrEqualTo(8 * ByteUnits.MIB);
-    for (SealedChunk chunk : stored.subList(0, 5)) {
+    for (EncryptedChunk chunk : stored.subList(0, 5)) {
       store.delete(chunk.id());
     }
-    SealedChunk chunk = Chunks.of(1, 1_000, 1_000_000);
+    EncryptedChunk chunk = Chunks.of(1, 1_000, 1_000_000);
     Chunks.append(store, chunk);
     assertHolds(store, chunk);
   }
@@ -160,7 +160,7 @@ final class DiskFaultsTest {
   @Test
   void aWriteErrorMakesItsVolumeReadOnlyAndNoOther() {
     DiskStore store = open();
-    SealedChunk first = Chunks.of(1, 1, 5_000);
+    EncryptedChunk first = Chunks.of(1, 1, 5_000);
     Chunks.append(store, first);
     disk.failing(on(SimulatedDisk.Operation.WRITE, EIO));
     assertThatThrownBy(() -> Chunks.append(store, Chunks.of(1, 2, 5_000)))
@@ -173,7 +173,7 @@ final class DiskFaultsTest {
     assertFails(ErrorCode.READ_ONLY, () -> Chunks.append(store, Chunks.of(1, 3, 5_000)));
     assertFails(ErrorCode.READ_ONLY, () -> store.delete(first.id()));
     assertHolds(store, first);
-    SealedChunk other = Chunks.of(2, 1, 5_000);
+    EncryptedChunk other = Chunks.of(2, 1, 5_000);
     Chunks.append(store, other);
     assertHolds(store, other);
     assertThat(store.volumes()).extracting(VolumeUsage::writable).containsExactly(false, true);
@@ -197,7 +197,7 @@ final class DiskFaultsTest {
   @Test
   void aFailedSyncIsNeverTriedAgain() {
     DiskStore store = open();
-    SealedChunk first = Chunks.of(1, 1, 5_000);
+    EncryptedChunk first = Chunks.of(1, 1, 5_000);
     Chunks.append(store, first);
     AtomicInteger syncs = new AtomicInteger();
     disk.failing((operation, file) ->
@@ -218,7 +218,7 @@ final class DiskFaultsTest {
   void whatAFailedSyncLeftInMemoryIsWrittenAgainByTheNextOpening() {
     DiskStore store = open();
     Chunks.append(store, Chunks.of(1, 1, 5_000));
-    SealedChunk unsure = Chunks.of(1, 2, 5_000);
+    EncryptedChunk unsure = Chunks.of(1, 2, 5_000);
     disk.failing(on(SimulatedDisk.Operation.SYNC, EIO));
     assertFails(ErrorCode.IO_ERROR, () -> Chunks.append(store, unsure));
     disk.healthy();
@@ -237,7 +237,7 @@ final class DiskFaultsTest {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<Boolean>> running = new ArrayList<>();
       for (int i = 0; i < 16; i++) {
-        SealedChunk chunk = Chunks.of(1, i, 5_000);
+        EncryptedChunk chunk = Chunks.of(1, i, 5_000);
         running.add(threads.submit(() -> tried(store, chunk)));
       }
       for (Future<Boolean> one : running) {
@@ -248,7 +248,7 @@ final class DiskFaultsTest {
     assertThat(store.usage().chunks()).isEqualTo(1);
   }
 
-  private static boolean tried(DiskStore store, SealedChunk chunk) {
+  private static boolean tried(DiskStore store, EncryptedChunk chunk) {
     try {
       Chunks.append(store, chunk);
       return true;
@@ -271,12 +271,12 @@ final class DiskFaultsTest {
   @Test
   void aChunkThatGaveAReadErrorIsDamagedUntilItIsReadWhole() {
     DiskStore store = open();
-    SealedChunk chunk = Chunks.of(1, 1, 200_000);
+    EncryptedChunk chunk = Chunks.of(1, 1, 200_000);
     Chunks.append(store, chunk);
     disk.failing(on(SimulatedDisk.Operation.READ, EIO));
     assertFails(ErrorCode.IO_ERROR, () -> Chunks.read(store, chunk));
     disk.failing(on(SimulatedDisk.Operation.WRITE, EIO));
-    store.read(chunk.id(), 0, 1, new byte[SealedChunk.SEALED_FRAME_BYTES]);
+    store.read(chunk.id(), 0, 1, new byte[EncryptedChunk.ENCRYPTED_FRAME_BYTES]);
     assertThat(store.damaged(chunk.id().volume()).size()).isOne();
     assertHolds(store, chunk);
     assertThat(store.damaged(chunk.id().volume()).size()).isZero();
@@ -291,7 +291,7 @@ final class DiskFaultsTest {
       SimulatedDisk one = new SimulatedDisk();
       DiskStore store =
           DiskStore.open(one, FOLDER, Chunks.NODE, OPTIONS, Chunks.ids(seed), Clock.system(), true);
-      Queue<SealedChunk> acknowledged = new ConcurrentLinkedQueue<>();
+      Queue<EncryptedChunk> acknowledged = new ConcurrentLinkedQueue<>();
       one.crashAfter(20 + new Random(seed).nextInt(200));
       try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
         for (int thread = 0; thread < 8; thread++) {
@@ -302,10 +302,10 @@ final class DiskFaultsTest {
       one.powerCut(new Random(seed));
       DiskStore again =
           DiskStore.open(one, FOLDER, Chunks.NODE, OPTIONS, Chunks.ids(seed), Clock.system(), true);
-      for (SealedChunk chunk : acknowledged) {
+      for (EncryptedChunk chunk : acknowledged) {
         assertThat(Chunks.read(again, chunk))
             .as("chunk %s; replay with -Dmillrace.seed=%d", chunk.id(), seed)
-            .isEqualTo(Chunks.sealed(chunk));
+            .isEqualTo(Chunks.encrypted(chunk));
       }
       for (var id : again.chunks(null, Integer.MAX_VALUE)) {
         assertThat(again.scrub(id.volume(), ScrubThrottle.UNBOUNDED, ChunkRepair.NONE).damaged())
@@ -332,16 +332,16 @@ final class DiskFaultsTest {
       DiskStore again =
           DiskStore.open(one, FOLDER, Chunks.NODE, options, Chunks.ids(1), Clock.system(), true);
       assertThat(again.damageAtOpen()).as("seed %d", seed).isEmpty();
-      SealedChunk chunk = Chunks.of(1, 2, 5_000);
+      EncryptedChunk chunk = Chunks.of(1, 2, 5_000);
       Chunks.append(again, chunk);
       assertHolds(again, chunk);
     }
   }
 
   private static void appendUntilItFails(
-      DiskStore store, long base, Queue<SealedChunk> acknowledged) {
+      DiskStore store, long base, Queue<EncryptedChunk> acknowledged) {
     for (int i = 0; i < 1000; i++) {
-      SealedChunk chunk = Chunks.of(1, base + i, i % 5 == 0 ? 300_000 : 5_000);
+      EncryptedChunk chunk = Chunks.of(1, base + i, i % 5 == 0 ? 300_000 : 5_000);
       if (!tried(store, chunk)) {
         return;
       }
@@ -378,7 +378,7 @@ final class DiskFaultsTest {
         DiskStore again =
             DiskStore.open(one, FOLDER, Chunks.NODE, options, Chunks.ids(1), Clock.system(), true);
         for (int i = 0; i < 60; i++) {
-          SealedChunk chunk = Chunks.of(1, i, 6_000);
+          EncryptedChunk chunk = Chunks.of(1, i, 6_000);
           assertThat(again.contains(chunk.id())).as("%d after %d", i, crash).isEqualTo(i % 3 == 0);
           if (i % 3 == 0) {
             assertHolds(again, chunk);

@@ -7,7 +7,7 @@ import dev.millrace.base.Clock;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.ChunkBatch;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
@@ -44,7 +44,7 @@ final class HundredTerabytesTest {
   private static final long DEFAULT_HEAP_BYTES = 256L << 20;
 
   private final SparseDisk io = new SparseDisk();
-  private final byte[] zeros = new byte[SealedChunk.sealedLength(CHUNK_BYTES)];
+  private final byte[] zeros = new byte[EncryptedChunk.encryptedLength(CHUNK_BYTES)];
   private StoreBudget budget = StoreBudget.defaults();
 
   private Disks open() {
@@ -59,8 +59,8 @@ final class HundredTerabytesTest {
     return new Disks(disks);
   }
 
-  private SealedChunk chunk(long volume, long local) {
-    return new SealedChunk(
+  private EncryptedChunk chunk(long volume, long local) {
+    return new EncryptedChunk(
         new ChunkId(volume, local), CHUNK_BYTES, Bytes.EMPTY, zeros, zeros.length);
   }
 
@@ -110,7 +110,7 @@ final class HundredTerabytesTest {
 
       Random random = new Random(1);
       for (int i = 0; i < 1000; i++) {
-        SealedChunk chunk = chunk(1 + random.nextInt(VOLUMES), 4 + random.nextInt(10));
+        EncryptedChunk chunk = chunk(1 + random.nextInt(VOLUMES), 4 + random.nextInt(10));
         assertThat(Arrays.equals(Chunks.read(disks, chunk), zeros)).isTrue();
       }
     }

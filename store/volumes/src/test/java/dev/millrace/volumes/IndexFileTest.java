@@ -11,12 +11,12 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.Crc;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.IndexCodec;
 import dev.millrace.wire.volume.IndexEntry;
 import dev.millrace.wire.volume.IndexManifest;
 import dev.millrace.wire.volume.IndexPage;
-import dev.millrace.wire.volume.RecordShape;
+import dev.millrace.wire.volume.RecordLayout;
 import dev.millrace.wire.volume.SegmentHeader;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -42,7 +42,7 @@ final class IndexFileTest {
 
   private final SimulatedDisk disk = new SimulatedDisk();
   private final Random random = new Random(1);
-  private final List<SealedChunk> stored = new ArrayList<>();
+  private final List<EncryptedChunk> stored = new ArrayList<>();
   private StoreBudget budget = StoreBudget.defaults();
 
   private DiskStore open(int changes, long volumeHeapBytes) {
@@ -64,7 +64,7 @@ final class IndexFileTest {
   private void fill(DiskStore store, int batches, LongUnaryOperator localOf) {
     store.enter(ID, Chunks.EPOCH);
     for (int i = 0; i < batches; i++) {
-      List<SealedChunk> batch = new ArrayList<>();
+      List<EncryptedChunk> batch = new ArrayList<>();
       while (batch.size() < 10) {
         batch.add(Chunks.of(1, localOf.applyAsLong(stored.size() + batch.size()), 10));
       }
@@ -80,9 +80,9 @@ final class IndexFileTest {
   }
 
   private void assertHoldsAll(DiskStore store) {
-    stored.forEach(it -> assertThat(Chunks.read(store, it)).isEqualTo(Chunks.sealed(it)));
+    stored.forEach(it -> assertThat(Chunks.read(store, it)).isEqualTo(Chunks.encrypted(it)));
     assertThat(store.chunks(null, Integer.MAX_VALUE))
-        .isEqualTo(stored.stream().map(SealedChunk::id).sorted().toList());
+        .isEqualTo(stored.stream().map(EncryptedChunk::id).sorted().toList());
     assertThat(store.usage().chunks()).isEqualTo(stored.size());
   }
 
@@ -104,7 +104,7 @@ final class IndexFileTest {
   @Test
   void aStartAfterAPowerCutScansOnlyTheRecentRecordsAlsoAfterACompaction() {
     DiskStore store = filled(100);
-    for (SealedChunk chunk : List.copyOf(stored.subList(0, 100))) {
+    for (EncryptedChunk chunk : List.copyOf(stored.subList(0, 100))) {
       store.delete(chunk.id());
       stored.remove(chunk);
     }
@@ -123,7 +123,7 @@ final class IndexFileTest {
     DiskStore store = open();
     assertThat(files(IndexRun.SUFFIX)).hasSizeLessThanOrEqualTo(4);
     AtomicInteger reads = countReads(IndexRun.SUFFIX);
-    for (SealedChunk chunk : stored) {
+    for (EncryptedChunk chunk : stored) {
       reads.set(0);
       assertThat(store.contains(chunk.id())).isTrue();
       assertThat(reads).hasValueLessThanOrEqualTo(20);
@@ -240,9 +240,9 @@ final class IndexFileTest {
     assertThat(stored).noneMatch(chunk -> store.isIntact(chunk.id()));
 
     disk.healthy();
-    SealedChunk second = stored.get(1);
+    EncryptedChunk second = stored.get(1);
     disk.unreadableAt(
-        SegmentHeader.BLOCK_BYTES + new RecordShape(10, second.recovery().length()).extentBytes());
+        SegmentHeader.BLOCK_BYTES + new RecordLayout(10, second.recovery().length()).extentBytes());
     assertThat(store.isIntact(second.id())).isFalse();
     assertThat(store.isIntact(stored.getLast().id())).isTrue();
     store.restore(List.of(second), Chunks.EPOCH.number());
@@ -276,7 +276,7 @@ final class IndexFileTest {
     filled(1);
     byte[] before = disk.contents(SEGMENT).clone();
     disk.unreadableAt(
-        before.length - new RecordShape(10, stored.getLast().recovery().length()).extentBytes());
+        before.length - new RecordLayout(10, stored.getLast().recovery().length()).extentBytes());
     DiskStore store = open();
     assertThat(store.damageAtOpen()).anyMatch(damage -> damage.describe().contains("unreadable"));
     assertThat(disk.contents(SEGMENT)).startsWith(before);
@@ -331,7 +331,7 @@ final class IndexFileTest {
   void writersReadersAndCompactionGoOnWhileRunsAreReplaced() throws Exception {
     DiskStore store = open(16, Long.MAX_VALUE);
     store.enter(ID, Chunks.EPOCH);
-    List<Future<List<SealedChunk>>> writers = new ArrayList<>();
+    List<Future<List<EncryptedChunk>>> writers = new ArrayList<>();
     try (ExecutorService threads = Executors.newFixedThreadPool(6)) {
       for (int thread = 0; thread < 6; thread++) {
         Random own = new Random(thread);
@@ -348,13 +348,13 @@ final class IndexFileTest {
     assertHoldsAll(open());
   }
 
-  private static List<SealedChunk> churn(DiskStore store, Random random) {
-    List<SealedChunk> own = new ArrayList<>();
+  private static List<EncryptedChunk> churn(DiskStore store, Random random) {
+    List<EncryptedChunk> own = new ArrayList<>();
     for (int step = 1; step <= 300; step++) {
       own.add(Chunks.of(1, random.nextLong(), 600));
       store.append(own.getLast(), Chunks.EPOCH.number());
-      SealedChunk chunk = own.get(random.nextInt(own.size()));
-      assertThat(Chunks.read(store, chunk)).isEqualTo(Chunks.sealed(chunk));
+      EncryptedChunk chunk = own.get(random.nextInt(own.size()));
+      assertThat(Chunks.read(store, chunk)).isEqualTo(Chunks.encrypted(chunk));
       if (random.nextInt(4) > 0) {
         store.delete(chunk.id());
         own.remove(chunk);

@@ -6,7 +6,7 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,8 +24,8 @@ final class IndexModelTest {
   private static final int CHANGES = 8;
   private static final int OPEN_FILES = 3;
 
-  private final TreeMap<ChunkId, SealedChunk> stored = new TreeMap<>();
-  private final Map<ChunkId, SealedChunk> unsure = new HashMap<>();
+  private final TreeMap<ChunkId, EncryptedChunk> stored = new TreeMap<>();
+  private final Map<ChunkId, EncryptedChunk> unsure = new HashMap<>();
   private final List<ChunkId> deleted = new ArrayList<>();
   private final Map<Path, byte[]> earlierIndex = new HashMap<>();
   private final SimulatedDisk disk = new SimulatedDisk();
@@ -102,7 +102,7 @@ final class IndexModelTest {
         random.nextInt(8) == 0 && !deleted.isEmpty()
             ? deleted.remove(random.nextInt(deleted.size()))
             : new ChunkId(random.nextInt(5) == 0 ? 2 : 1, random.nextLong());
-    SealedChunk chunk = Chunks.of(id, 1 + random.nextInt(1500));
+    EncryptedChunk chunk = Chunks.of(id, 1 + random.nextInt(1500));
     (attempt(() -> Chunks.append(store, chunk)) ? stored : unsure).put(id, chunk);
   }
 
@@ -110,7 +110,7 @@ final class IndexModelTest {
     if (stored.isEmpty()) {
       return;
     }
-    SealedChunk chunk = List.copyOf(stored.values()).get(random.nextInt(stored.size()));
+    EncryptedChunk chunk = List.copyOf(stored.values()).get(random.nextInt(stored.size()));
     stored.remove(chunk.id());
     if (attempt(() -> store.delete(chunk.id()))) {
       deleted.add(chunk.id());
@@ -175,7 +175,9 @@ final class IndexModelTest {
     unsure.clear();
     assertThat(store.damageAtOpen()).isEmpty();
     assertThat(deleted).noneMatch(store::contains);
-    stored.values().forEach(it -> assertThat(Chunks.read(store, it)).isEqualTo(Chunks.sealed(it)));
+    stored
+        .values()
+        .forEach(it -> assertThat(Chunks.read(store, it)).isEqualTo(Chunks.encrypted(it)));
 
     List<ChunkId> listed = new ArrayList<>();
     int limit = 1 + random.nextInt(150);

@@ -5,7 +5,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.VolumeEpoch;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What a [ChunkStore] is, without disks: the model that others are compared with.
 final class MemoryChunkStore implements ChunkStore {
-  private final TreeMap<ChunkId, SealedChunk> chunks = new TreeMap<>();
+  private final TreeMap<ChunkId, EncryptedChunk> chunks = new TreeMap<>();
   private final Map<VolumeId, VolumeEpoch> epochs = new HashMap<>();
 
   @Override
@@ -30,12 +30,12 @@ final class MemoryChunkStore implements ChunkStore {
   }
 
   @Override
-  public synchronized void append(SealedChunk chunk, long epoch) {
+  public synchronized void append(EncryptedChunk chunk, long epoch) {
     if (!new VolumeEpoch(epoch, true).equals(epochs.get(chunk.id().volume()))) {
       throw new MillraceException(ErrorCode.STALE_EPOCH, chunk.id() + ": not open: ask again");
     }
-    byte[] copy = Chunks.sealed(chunk);
-    SealedChunk stored = chunks.get(chunk.id());
+    byte[] copy = Chunks.encrypted(chunk);
+    EncryptedChunk stored = chunks.get(chunk.id());
     if (stored != null) {
       if (!Arrays.equals(copy, stored.buffer()) || !stored.recovery().equals(chunk.recovery())) {
         throw new MillraceException(ErrorCode.CHUNK_DIFFERS, chunk.id() + ": stored: take another");
@@ -44,7 +44,7 @@ final class MemoryChunkStore implements ChunkStore {
     }
     chunks.put(
         chunk.id(),
-        new SealedChunk(chunk.id(), chunk.plainBytes(), chunk.recovery(), copy, copy.length));
+        new EncryptedChunk(chunk.id(), chunk.plainBytes(), chunk.recovery(), copy, copy.length));
   }
 
   @Override
@@ -56,17 +56,19 @@ final class MemoryChunkStore implements ChunkStore {
 
   @Override
   public synchronized int read(ChunkId id, int firstFrame, int frameCount, byte[] target) {
-    SealedChunk chunk = chunks.get(id);
+    EncryptedChunk chunk = chunks.get(id);
     if (chunk == null) {
       throw new MillraceException(ErrorCode.NO_SUCH_KEY, id + ": not there: look elsewhere");
     }
-    int frames = SealedChunk.frameCount(chunk.plainBytes());
+    int frames = EncryptedChunk.frameCount(chunk.plainBytes());
     if (firstFrame < 0 || frameCount < 1 || firstFrame + (long) frameCount > frames) {
       throw new MillraceException(ErrorCode.INVALID_RANGE, id + ": has " + frames + " frames");
     }
-    int from = firstFrame * SealedChunk.SEALED_FRAME_BYTES;
+    int from = firstFrame * EncryptedChunk.ENCRYPTED_FRAME_BYTES;
     int to =
-        Math.min((firstFrame + frameCount) * SealedChunk.SEALED_FRAME_BYTES, chunk.sealedBytes());
+        Math.min(
+            (firstFrame + frameCount) * EncryptedChunk.ENCRYPTED_FRAME_BYTES,
+            chunk.encryptedBytes());
     System.arraycopy(chunk.buffer(), from, target, 0, to - from);
     return to - from;
   }

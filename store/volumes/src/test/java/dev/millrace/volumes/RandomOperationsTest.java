@@ -6,7 +6,7 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,10 +29,10 @@ final class RandomOperationsTest {
   private static final int[] SIZES = {1, 100, 4_500, 5_120, 66_000, 140_000, 300_000, 600_000};
 
   /// Chunks whose fate is known; null: it was deleted.
-  private final Map<ChunkId, @Nullable SealedChunk> known = new HashMap<>();
+  private final Map<ChunkId, @Nullable EncryptedChunk> known = new HashMap<>();
 
   /// Chunks of which an operation was cut off.
-  private final Map<ChunkId, SealedChunk> unsure = new HashMap<>();
+  private final Map<ChunkId, EncryptedChunk> unsure = new HashMap<>();
 
   private long nextLocal = 1;
 
@@ -113,7 +113,7 @@ final class RandomOperationsTest {
         random.nextInt(5) == 0 && !dead.isEmpty()
             ? dead.get(random.nextInt(dead.size()))
             : new ChunkId(1 + random.nextInt(2), nextLocal++);
-    SealedChunk chunk = Chunks.of(id, SIZES[random.nextInt(SIZES.length)] + random.nextInt(50));
+    EncryptedChunk chunk = Chunks.of(id, SIZES[random.nextInt(SIZES.length)] + random.nextInt(50));
     try {
       Chunks.append(store, chunk);
       known.put(id, chunk);
@@ -140,7 +140,7 @@ final class RandomOperationsTest {
       store.delete(id);
       known.put(id, null);
     } catch (MillraceException e) {
-      SealedChunk chunk = known.get(id);
+      EncryptedChunk chunk = known.get(id);
       if (e.code() == ErrorCode.IO_ERROR && chunk != null) {
         known.remove(id);
         unsure.put(id, chunk);
@@ -178,7 +178,7 @@ final class RandomOperationsTest {
 
   /// Looks what became of the operations that were cut off; so it stays.
   private void settle(DiskStore store) {
-    for (Map.Entry<ChunkId, SealedChunk> entry : List.copyOf(unsure.entrySet())) {
+    for (Map.Entry<ChunkId, EncryptedChunk> entry : List.copyOf(unsure.entrySet())) {
       if (present(store, entry.getValue())) {
         known.put(entry.getKey(), entry.getValue());
       } else {
@@ -209,9 +209,9 @@ final class RandomOperationsTest {
     return store.contains(id);
   }
 
-  private static boolean present(DiskStore store, SealedChunk chunk) {
+  private static boolean present(DiskStore store, EncryptedChunk chunk) {
     try {
-      assertThat(Arrays.equals(Chunks.read(store, chunk), Chunks.sealed(chunk)))
+      assertThat(Arrays.equals(Chunks.read(store, chunk), Chunks.encrypted(chunk)))
           .as("contents of %s", chunk.id())
           .isTrue();
       return true;

@@ -10,7 +10,7 @@ import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.VolumeId;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -85,18 +85,18 @@ final class RealDiskTest {
 
   @Test
   void whatAKilledProcessHadAcknowledgedIsThere() throws Exception {
-    List<SealedChunk> stored = new ArrayList<>();
+    List<EncryptedChunk> stored = new ArrayList<>();
     try (DiskStore store = open("disk")) {
       for (int i = 0; i < 50; i++) {
-        SealedChunk chunk = Chunks.of(1 + i % 3, i, 1_000 + 7_000 * i);
+        EncryptedChunk chunk = Chunks.of(1 + i % 3, i, 1_000 + 7_000 * i);
         Chunks.append(store, chunk);
         stored.add(chunk);
       }
       copy(folder.resolve("disk"), folder.resolve("killed"));
     }
     try (DiskStore store = open("killed")) {
-      for (SealedChunk chunk : stored) {
-        assertThat(Chunks.read(store, chunk)).isEqualTo(Chunks.sealed(chunk));
+      for (EncryptedChunk chunk : stored) {
+        assertThat(Chunks.read(store, chunk)).isEqualTo(Chunks.encrypted(chunk));
       }
       assertThat(store.damageAtOpen()).isEmpty();
     }
@@ -179,11 +179,11 @@ final class RealDiskTest {
       assertThat(bad.holds(new VolumeId(1))).isTrue();
       broken.failing((operation, file) ->
           operation == SimulatedDisk.Operation.READ ? null : "Input/output error");
-      SealedChunk second = Chunks.of(2, 1, 5_000);
+      EncryptedChunk second = Chunks.of(2, 1, 5_000);
       Chunks.append(disks, second);
       assertThat(good.holds(new VolumeId(2))).isTrue();
       assertFails(ErrorCode.IO_ERROR, () -> Chunks.append(disks, Chunks.of(1, 2, 5_000)));
-      assertThat(Chunks.read(disks, second)).isEqualTo(Chunks.sealed(second));
+      assertThat(Chunks.read(disks, second)).isEqualTo(Chunks.encrypted(second));
       assertThat(disks.contains(Chunks.of(1, 1, 5_000).id())).isTrue();
     }
   }
@@ -191,10 +191,10 @@ final class RealDiskTest {
   @Test
   void interruptsNeitherEndNorHarmACall() {
     try (DiskStore store = open("disk")) {
-      SealedChunk first = Chunks.of(1, 1, 400_000);
+      EncryptedChunk first = Chunks.of(1, 1, 400_000);
       Thread.currentThread().interrupt();
       Chunks.append(store, first);
-      assertThat(Chunks.read(store, first)).isEqualTo(Chunks.sealed(first));
+      assertThat(Chunks.read(store, first)).isEqualTo(Chunks.encrypted(first));
       assertThat(Thread.interrupted()).isTrue();
       Chunks.append(store, Chunks.of(1, 2, 5_000));
       assertThat(store.usage().chunks()).isEqualTo(2);

@@ -7,7 +7,7 @@ import dev.millrace.base.IdSource;
 import dev.millrace.model.VolumeId;
 import dev.millrace.testkit.FuzzTarget;
 import dev.millrace.testkit.SettableClock;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,8 +20,8 @@ import java.util.Random;
 final class VolumeFuzzTest extends FuzzTarget {
   private static final Path FOLDER = Path.of("/disk");
 
-  private final SealedChunk deleted = Chunks.of(1, 1, 50);
-  private final SealedChunk kept = Chunks.of(1, 2, 100);
+  private final EncryptedChunk deleted = Chunks.of(1, 1, 50);
+  private final EncryptedChunk kept = Chunks.of(1, 2, 100);
 
   @Override
   protected List<byte[]> samples() throws Exception {
@@ -52,7 +52,7 @@ final class VolumeFuzzTest extends FuzzTarget {
     }
     try (DiskStore store = open(disk)) {
       store.scrub(new VolumeId(1), ScrubThrottle.UNBOUNDED, ChunkRepair.NONE);
-      assertThat(Chunks.read(store, kept)).isEqualTo(Chunks.sealed(kept));
+      assertThat(Chunks.read(store, kept)).isEqualTo(Chunks.encrypted(kept));
     }
   }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.VolumeId;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +21,7 @@ final class VolumeSetTest {
     StoreOptions options = new StoreOptions(1L << 30, 64 << 10, 0);
     try (DiskStore store =
         DiskStore.open(disk, FOLDER, Chunks.NODE, options, Chunks.ids(1), Clock.system(), true)) {
-      SealedChunk survivor = Chunks.of(1, 2, 40_000);
+      EncryptedChunk survivor = Chunks.of(1, 2, 40_000);
       Chunks.append(store, Chunks.of(1, 1, 40_000));
       Chunks.append(store, survivor);
       disk.remove(FOLDER.resolve("volumes/" + ID + "/00000001.seg"));
@@ -40,7 +40,7 @@ final class VolumeSetTest {
       assertThat(store.forgetVanished(ID)).isTrue();
       assertThat(store.usage().damagedChunks()).isZero();
       assertThat(store.chunks(null, 10)).containsExactly(survivor.id());
-      assertThat(Chunks.read(store, survivor)).isEqualTo(Chunks.sealed(survivor));
+      assertThat(Chunks.read(store, survivor)).isEqualTo(Chunks.encrypted(survivor));
     }
   }
 }

@@ -55,7 +55,7 @@ import org.openjdk.jmh.annotations.Warmup;
 public class CatalogBenchmark {
   private static final BucketName BUCKET = new BucketName("bench");
   private static final int KEYS = 10_000;
-  private static final int SEALED_BYTES = 4112;
+  private static final int ENCRYPTED_BYTES = 4112;
   private static final int WRAPPED_BYTES = 49;
 
   private final AtomicLong next = new AtomicLong();
@@ -93,9 +93,9 @@ public class CatalogBenchmark {
     long number = next.getAndIncrement();
     Stored stored =
         Stored.plain(
-            SEALED_BYTES - 16,
+            ENCRYPTED_BYTES - 16,
             "d41d8cd98f00b204e9800998ecf8427e",
-            new Content.Inline(new ChunkId(0, number), Bytes.copyOf(new byte[SEALED_BYTES])),
+            new Content.Inline(new ChunkId(0, number), Bytes.copyOf(new byte[ENCRYPTED_BYTES])),
             new WrappedKey(1, Bytes.copyOf(new byte[WRAPPED_BYTES])),
             Optional.empty());
     return Objects.requireNonNull(catalog)

@@ -2,9 +2,9 @@ package dev.millrace.bench;
 
 import dev.millrace.base.Limits;
 import dev.millrace.model.ChunkId;
-import dev.millrace.wire.SealedChunk;
-import dev.millrace.wire.seal.ChunkCipher;
-import dev.millrace.wire.seal.DataKey;
+import dev.millrace.wire.EncryptedChunk;
+import dev.millrace.wire.crypto.ChunkCipher;
+import dev.millrace.wire.crypto.DataKey;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -18,7 +18,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/// Sealing and opening the 64 frames of a whole chunk, on one thread; 8 MiB per operation.
+/// Encrypting and decrypting the 64 frames of a whole chunk, on one thread; 8 MiB per operation.
 @State(Scope.Thread)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
@@ -27,24 +27,24 @@ import org.openjdk.jmh.annotations.Warmup;
 @Fork(1)
 public class FrameBenchmark {
   private final byte[] plain = new byte[Limits.CHUNK_BYTES];
-  private final byte[] sealed = new byte[SealedChunk.sealedLength(Limits.CHUNK_BYTES)];
+  private final byte[] encrypted = new byte[EncryptedChunk.encryptedLength(Limits.CHUNK_BYTES)];
   private final ChunkCipher cipher =
       new ChunkCipher(DataKey.of(new byte[DataKey.BYTES]), new ChunkId(1, 1), plain.length);
 
   @Setup
   public void fill() {
     new SplittableRandom(1).nextBytes(plain);
-    seal();
+    encrypt();
   }
 
   @Benchmark
-  public int seal() {
-    int sealedBytes = 0;
+  public int encrypt() {
+    int encryptedBytes = 0;
     for (int frame = 0; frame < cipher.frameCount(); frame++) {
-      sealedBytes +=
-          cipher.sealFrame(frame, plain, frame * Limits.FRAME_BYTES, sealed, sealedBytes);
+      encryptedBytes +=
+          cipher.encryptFrame(frame, plain, frame * Limits.FRAME_BYTES, encrypted, encryptedBytes);
     }
-    return sealedBytes;
+    return encryptedBytes;
   }
 
   @Benchmark
@@ -52,8 +52,8 @@ public class FrameBenchmark {
     int plainBytes = 0;
     for (int frame = 0; frame < cipher.frameCount(); frame++) {
       plainBytes +=
-          cipher.openFrame(
-              frame, sealed, frame * SealedChunk.SEALED_FRAME_BYTES, plain, plainBytes);
+          cipher.decryptFrame(
+              frame, encrypted, frame * EncryptedChunk.ENCRYPTED_FRAME_BYTES, plain, plainBytes);
     }
     return plainBytes;
   }

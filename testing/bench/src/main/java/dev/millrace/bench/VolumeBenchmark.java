@@ -8,7 +8,7 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
 import dev.millrace.volumes.DiskStore;
 import dev.millrace.volumes.StoreOptions;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.VolumeEpoch;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,7 +51,7 @@ public class VolumeBenchmark {
   private static final VolumeEpoch EPOCH = new VolumeEpoch(1, true);
 
   private final AtomicLong next = new AtomicLong();
-  private final byte[] content = new byte[SealedChunk.sealedLength(Limits.CHUNK_BYTES)];
+  private final byte[] content = new byte[EncryptedChunk.encryptedLength(Limits.CHUNK_BYTES)];
   private Path folder = Path.of("");
   private @Nullable DiskStore store;
 
@@ -83,8 +83,9 @@ public class VolumeBenchmark {
 
   private ChunkId append(int plainBytes, long number) {
     ChunkId id = new ChunkId(1 + number / CHUNKS_A_VOLUME, number);
-    SealedChunk chunk =
-        new SealedChunk(id, plainBytes, Bytes.EMPTY, content, SealedChunk.sealedLength(plainBytes));
+    EncryptedChunk chunk =
+        new EncryptedChunk(
+            id, plainBytes, Bytes.EMPTY, content, EncryptedChunk.encryptedLength(plainBytes));
     DiskStore open = Objects.requireNonNull(store);
     open.enter(id.volume(), EPOCH); // makes it, the first time
     open.append(chunk, EPOCH.number());
@@ -106,7 +107,7 @@ public class VolumeBenchmark {
   /// The buffer of one reading thread.
   @State(Scope.Thread)
   public static class Target {
-    private final byte[] bytes = new byte[READ_FRAMES * SealedChunk.SEALED_FRAME_BYTES];
+    private final byte[] bytes = new byte[READ_FRAMES * EncryptedChunk.ENCRYPTED_FRAME_BYTES];
   }
 
   @Benchmark

@@ -219,7 +219,7 @@ public abstract class AbstractCatalogTest extends AbstractConditionsTest {
     assertThat(catalog.query(new CatalogQuery.GetVolume(new VolumeId(9)))).isEmpty();
     Sha256 digest = new Sha256(Bytes.copyOf(new byte[Sha256.BYTES]));
     assertThat(catalog.query(new CatalogQuery.FindResult(digest))).isEmpty();
-    assertThat(catalog.query(new CatalogQuery.FindKin(digest, Optional.empty())))
+    assertThat(catalog.query(new CatalogQuery.FindReusableJobs(digest, Optional.empty())))
         .isEqualTo(new Page<>(List.of(), true));
     assertThat(
             catalog.execute(

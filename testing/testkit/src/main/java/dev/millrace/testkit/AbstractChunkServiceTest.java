@@ -12,7 +12,7 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkService;
 import dev.millrace.wire.ChunkBatch;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -40,24 +40,24 @@ public abstract class AbstractChunkServiceTest {
             MillraceException.class, e -> assertThat(e.code()).as(e.getMessage()).isEqualTo(code));
   }
 
-  private void assertStored(SealedChunk chunk) {
-    SealedChunk read = service().readWhole(context, chunk.id()).orElseThrow();
+  private void assertStored(EncryptedChunk chunk) {
+    EncryptedChunk read = service().readWhole(context, chunk.id()).orElseThrow();
     assertThat(read.plainBytes()).isEqualTo(chunk.plainBytes());
     assertThat(read.recovery()).isEqualTo(chunk.recovery());
-    assertThat(Arrays.equals(SampleChunks.sealed(read), SampleChunks.sealed(chunk))).isTrue();
+    assertThat(Arrays.equals(SampleChunks.encrypted(read), SampleChunks.encrypted(chunk))).isTrue();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 5_120, Limits.FRAME_BYTES, 300_000, Limits.CHUNK_BYTES})
   void whatWasPutIsRead(int plainBytes) {
-    SealedChunk chunk = SampleChunks.of(ID, plainBytes);
+    EncryptedChunk chunk = SampleChunks.of(ID, plainBytes);
     service().put(context, chunk);
     assertStored(chunk);
   }
 
   @Test
   void theBufferBelongsToTheCallerAgain() {
-    SealedChunk chunk = SampleChunks.of(ID, 5_000);
+    EncryptedChunk chunk = SampleChunks.of(ID, 5_000);
     service().put(context, chunk);
     Arrays.fill(chunk.buffer(), (byte) 0);
     assertStored(SampleChunks.of(ID, 5_000));
@@ -67,7 +67,7 @@ public abstract class AbstractChunkServiceTest {
   void aBatchIsStoredAndMayBePutAgain() {
     List<Integer> sizes = List.of(1, 5_000, Limits.FRAME_BYTES, 65_536);
     for (int round = 0; round < 2; round++) {
-      List<SealedChunk> chunks =
+      List<EncryptedChunk> chunks =
           sizes.stream().map(size -> SampleChunks.of(new ChunkId(1, size), size)).toList();
       service().putAll(context, new ChunkBatch(chunks));
       chunks.forEach(chunk -> Arrays.fill(chunk.buffer(), (byte) 0));
@@ -77,7 +77,7 @@ public abstract class AbstractChunkServiceTest {
 
   @Test
   void aBatchFailsWhenOneOfItsChunksDoes() {
-    SealedChunk first = SampleChunks.of(ID, 5_000);
+    EncryptedChunk first = SampleChunks.of(ID, 5_000);
     var batch = new ChunkBatch(List.of(SampleChunks.of(new ChunkId(1, 7), 10), first));
     assertFails(ErrorCode.STALE_EPOCH, () -> service().putAll(SampleChunks.context(2), batch));
     service().put(context, SampleChunks.of(ID, 200));
@@ -90,7 +90,7 @@ public abstract class AbstractChunkServiceTest {
     List<ChunkId> ids = LongStream.range(-2, 62).mapToObj(local -> new ChunkId(1, local)).toList();
     assertThat(service().readBatch(context, ids)).isEmpty();
     service().put(context, SampleChunks.of(ids.getFirst(), Limits.FRAME_BYTES + 1));
-    List<SealedChunk> small =
+    List<EncryptedChunk> small =
         ids.subList(3, 15).stream().map(id -> SampleChunks.of(id, 100_000)).toList();
     small.forEach(chunk -> service().put(context, chunk));
 
@@ -100,19 +100,19 @@ public abstract class AbstractChunkServiceTest {
             (read, put) -> {
               assertThat(read.id()).isEqualTo(put.id());
               assertThat(read.recovery()).isEqualTo(put.recovery());
-              assertThat(SampleChunks.sealed(read)).isEqualTo(SampleChunks.sealed(put));
+              assertThat(SampleChunks.encrypted(read)).isEqualTo(SampleChunks.encrypted(put));
             });
   }
 
   @Test
   void framesAreReadAlone() {
-    SealedChunk chunk = SampleChunks.of(ID, 5 * Limits.FRAME_BYTES + 77);
+    EncryptedChunk chunk = SampleChunks.of(ID, 5 * Limits.FRAME_BYTES + 77);
     service().put(context, chunk);
-    byte[] target = new byte[2 * SealedChunk.SEALED_FRAME_BYTES];
+    byte[] target = new byte[2 * EncryptedChunk.ENCRYPTED_FRAME_BYTES];
     for (int first = 0; first < 6; first++) {
       int length = service().read(context, ID, first, Math.min(2, 6 - first), target);
-      int from = first * SealedChunk.SEALED_FRAME_BYTES;
-      assertThat(length).isEqualTo(Math.min(chunk.sealedBytes() - from, target.length));
+      int from = first * EncryptedChunk.ENCRYPTED_FRAME_BYTES;
+      assertThat(length).isEqualTo(Math.min(chunk.encryptedBytes() - from, target.length));
       assertThat(Arrays.equals(target, 0, length, chunk.buffer(), from, from + length)).isTrue();
     }
     assertFails(ErrorCode.INVALID_RANGE, () -> service().read(context, ID, 5, 2, target));
@@ -124,7 +124,7 @@ public abstract class AbstractChunkServiceTest {
 
   @Test
   void theSameChunkMayBePutAgain() {
-    SealedChunk chunk = SampleChunks.of(ID, 300_000);
+    EncryptedChunk chunk = SampleChunks.of(ID, 300_000);
     service().put(context, chunk);
     service().put(context, SampleChunks.of(ID, 300_000));
     assertStored(chunk);
@@ -132,16 +132,16 @@ public abstract class AbstractChunkServiceTest {
 
   @Test
   void otherBytesUnderTheSameIdAreRefused() {
-    SealedChunk chunk = SampleChunks.of(ID, 300_000);
+    EncryptedChunk chunk = SampleChunks.of(ID, 300_000);
     service().put(context, chunk);
-    byte[] changed = SampleChunks.sealed(chunk);
+    byte[] changed = SampleChunks.encrypted(chunk);
     changed[changed.length - 1] ^= 1;
     Bytes recovery = Bytes.copyOf(new byte[] {1});
-    for (SealedChunk other :
+    for (EncryptedChunk other :
         List.of(
             SampleChunks.of(ID, 200),
-            new SealedChunk(ID, 300_000, chunk.recovery(), changed, changed.length),
-            new SealedChunk(ID, 300_000, recovery, chunk.buffer(), changed.length))) {
+            new EncryptedChunk(ID, 300_000, chunk.recovery(), changed, changed.length),
+            new EncryptedChunk(ID, 300_000, recovery, chunk.buffer(), changed.length))) {
       assertFails(ErrorCode.CHUNK_DIFFERS, () -> service().put(context, other));
     }
     assertStored(chunk);
@@ -169,14 +169,14 @@ public abstract class AbstractChunkServiceTest {
     assertThat(service().stat(context, ID)).isEmpty();
     assertThat(service().readWhole(context, ID)).isEmpty();
     assertFails(ErrorCode.NO_SUCH_KEY, () -> service().read(context, ID, 0, 1, new byte[200]));
-    SealedChunk other = SampleChunks.of(ID, 3_000);
+    EncryptedChunk other = SampleChunks.of(ID, 3_000);
     service().put(context, other);
     assertStored(other);
   }
 
   @Test
   void aCallAfterItsDeadlineDoesNothing() {
-    SealedChunk chunk = SampleChunks.of(ID, 100);
+    EncryptedChunk chunk = SampleChunks.of(ID, 100);
     ChunkContext late = new ChunkContext(Clock.system().nanoTime() - 1, 1);
     assertFails(ErrorCode.TIMEOUT, () -> service().put(late, chunk));
     assertThat(service().stat(context, ID)).isEmpty();

@@ -11,7 +11,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.ClusterId;
 import dev.millrace.model.NodeId;
 import dev.millrace.net.messenger.Messenger;
-import dev.millrace.net.messenger.Receiver;
+import dev.millrace.net.messenger.RequestHandler;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.wire.message.Message;
 import dev.millrace.wire.message.MessageType;
@@ -50,10 +50,10 @@ public abstract class AbstractMessengerTest {
   private End second;
 
   /// Two nodes of [#CLUSTER] that can ask each other.
-  protected abstract List<End> connect(Receiver ofFirst, Receiver ofSecond);
+  protected abstract List<End> connect(RequestHandler ofFirst, RequestHandler ofSecond);
 
   /// Does what the message says.
-  private final class Obedient implements Receiver {
+  private final class Obedient implements RequestHandler {
     private final String name;
 
     Obedient(String name) {
@@ -61,7 +61,7 @@ public abstract class AbstractMessengerTest {
     }
 
     @Override
-    public Message answer(Identity from, Message request, Duration within) {
+    public Message handle(Identity from, Message request, Duration within) {
       String text = text(request);
       return switch (text) {
         case "fail" -> throw new MillraceException(ErrorCode.DISK_FULL, "disk: full: buy one");
@@ -85,7 +85,7 @@ public abstract class AbstractMessengerTest {
     }
 
     @Override
-    public Message greet(Identity claimed, Message hello) {
+    public Message handleHello(Identity claimed, Message hello) {
       throw new IllegalStateException("both are members");
     }
   }
@@ -122,7 +122,7 @@ public abstract class AbstractMessengerTest {
   }
 
   private Message askSecond(String text, Duration within) {
-    return first.messenger().ask(second.identity(), message(text), within);
+    return first.messenger().call(second.identity(), message(text), within);
   }
 
   private static void assertFails(ErrorCode code, String reason, ThrowingCallable call) {
@@ -134,14 +134,14 @@ public abstract class AbstractMessengerTest {
   @Test
   void eachIsAnsweredByTheOther() {
     assertThat(text(askSecond("hello", LONG))).isEqualTo("second heard hello from 1");
-    assertThat(text(second.messenger().ask(first.identity(), message("you"), LONG)))
+    assertThat(text(second.messenger().call(first.identity(), message("you"), LONG)))
         .isEqualTo("first heard you from 2");
   }
 
   @Test
   void theLongestMessageArrives() {
     Message longest = Message.of(MessageType.READY, Bytes.copyOf(new byte[Message.BODY_BYTES]));
-    first.messenger().tell(second.identity(), longest);
+    first.messenger().sendOneWay(second.identity(), longest);
     askSecond("next", LONG);
     assertThat(List.of(take(), take()))
         .contains("next")
@@ -158,7 +158,7 @@ public abstract class AbstractMessengerTest {
 
   @Test
   void whatIsToldArrivesOnce() {
-    first.messenger().tell(second.identity(), message("news"));
+    first.messenger().sendOneWay(second.identity(), message("news"));
     assertThat(take()).isEqualTo("news");
     askSecond("more", LONG);
     assertThat(take()).isEqualTo("more");
@@ -190,7 +190,7 @@ public abstract class AbstractMessengerTest {
     assertFails(
         ErrorCode.UNAVAILABLE,
         "not connected",
-        () -> first.messenger().ask(unknown, message("hello"), LONG));
+        () -> first.messenger().call(unknown, message("hello"), LONG));
   }
 
   @Test
@@ -209,7 +209,7 @@ public abstract class AbstractMessengerTest {
     }
     arrived.acquire(Messenger.CREDIT);
     // The other direction has a credit of its own, and whatever was sent before it has arrived.
-    second.messenger().ask(first.identity(), message("you"), LONG);
+    second.messenger().call(first.identity(), message("you"), LONG);
     assertThat(arrived.availablePermits()).isZero();
     mayAnswer.release(count);
     for (FutureTask<Integer> task : asked) {

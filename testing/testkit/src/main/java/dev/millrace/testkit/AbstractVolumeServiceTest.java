@@ -12,7 +12,7 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VolumeId;
 import dev.millrace.net.ChunkService;
 import dev.millrace.net.VolumeService;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.Inventory;
 import dev.millrace.wire.volume.VolumeEpoch;
@@ -40,7 +40,7 @@ public abstract class AbstractVolumeServiceTest {
   /// The chunks of that node.
   protected abstract ChunkService chunks(int number);
 
-  private static SealedChunk chunk(long local) {
+  private static EncryptedChunk chunk(long local) {
     return SampleChunks.of(new ChunkId(VOLUME.value(), local), 5_000);
   }
 
@@ -142,8 +142,8 @@ public abstract class AbstractVolumeServiceTest {
           .containsExactly(chunk(9).id());
       assertThat(present(2)).containsExactly(1L, 2L, 3L);
     }
-    SealedChunk copy = chunks(2).readWhole(SampleChunks.context(2), chunk(3).id()).orElseThrow();
-    assertThat(SampleChunks.sealed(copy)).isEqualTo(SampleChunks.sealed(chunk(3)));
+    EncryptedChunk copy = chunks(2).readWhole(SampleChunks.context(2), chunk(3).id()).orElseThrow();
+    assertThat(SampleChunks.encrypted(copy)).isEqualTo(SampleChunks.encrypted(chunk(3)));
     assertThat(copy.recovery()).isEqualTo(chunk(3).recovery());
   }
 
@@ -162,8 +162,8 @@ public abstract class AbstractVolumeServiceTest {
 
     volumes(1).free(VOLUME, wanted);
     assertThat(volumes(1).rebuild(VOLUME, 1, wanted, List.of(parity)).locals()).containsExactly(9L);
-    SealedChunk copy = chunks(1).readWhole(SampleChunks.context(1), chunk(1).id()).orElseThrow();
-    assertThat(SampleChunks.sealed(copy)).isEqualTo(SampleChunks.sealed(chunk(1)));
+    EncryptedChunk copy = chunks(1).readWhole(SampleChunks.context(1), chunk(1).id()).orElseThrow();
+    assertThat(SampleChunks.encrypted(copy)).isEqualTo(SampleChunks.encrypted(chunk(1)));
     assertThat(copy.recovery()).isEqualTo(chunk(1).recovery());
   }
 

@@ -24,8 +24,8 @@ import dev.millrace.model.StoredVersion;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.WrappedKey;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Precondition;
@@ -136,7 +136,7 @@ public abstract class AbstractWorkerTest {
         100L * task.task(),
         parts.stream().mapToLong(InputPart::lengthBytes).sum(),
         parts,
-        new WriteOrder(
+        new VersionWriteSpec(
             BucketName.RESULTS,
             new ObjectKey("answer"),
             new VersionId(JOB.value()),
@@ -312,7 +312,7 @@ public abstract class AbstractWorkerTest {
   @Test
   void closingStopsAllTasksAndNoneIsTakenAfterIt() {
     List<TaskOrder> orders = new ArrayList<>();
-    for (int i = 0; i < house.worker().offer().places(); i++) {
+    for (int i = 0; i < house.worker().offer().maxStartedTasks(); i++) {
       orders.add(endless());
       start(orders.getLast());
     }

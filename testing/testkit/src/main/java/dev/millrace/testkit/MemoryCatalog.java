@@ -160,7 +160,7 @@ public final class MemoryCatalog implements Catalog {
 
   @GuardedBy("this")
   private <R> R answer(CatalogQuery<R> query) {
-    return new Queries(tables).answer(query);
+    return new Queries(tables).execute(query);
   }
 
   /// Adds a bucket. No fault applies to this command, and [#executed] does not show it.

@@ -16,7 +16,7 @@ import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeService;
 import dev.millrace.net.stripe.ChunkAssembly;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.Inventory;
 import dev.millrace.wire.volume.VolumeEpoch;
@@ -44,7 +44,7 @@ public final class MemoryChunks implements ChunkService, VolumeService {
   private final int disks;
 
   @GuardedBy("this")
-  private final TreeMap<ChunkId, SealedChunk> chunks = new TreeMap<>();
+  private final TreeMap<ChunkId, EncryptedChunk> chunks = new TreeMap<>();
 
   @GuardedBy("this")
   private final Map<VolumeId, VolumeEpoch> epochs = new HashMap<>();
@@ -129,13 +129,13 @@ public final class MemoryChunks implements ChunkService, VolumeService {
     beforeRead = action;
   }
 
-  /// Changes a sealed byte so that the CRC32C detects it. Reading the chunk then fails.
+  /// Changes a stored byte so that the CRC32C detects it. Reading the chunk then fails.
   public synchronized void rot(ChunkId chunk) {
     find(chunk);
     rotten.add(chunk);
   }
 
-  /// Changes a sealed byte and its CRC32C, so that the byte is returned as if it were intact.
+  /// Changes a stored byte and its CRC32C, so that the byte is returned as if it were intact.
   public synchronized void forge(ChunkId chunk, int at) {
     find(chunk).buffer()[at] ^= 1;
   }
@@ -183,7 +183,7 @@ public final class MemoryChunks implements ChunkService, VolumeService {
   }
 
   @Override
-  public void put(ChunkContext context, SealedChunk chunk) {
+  public void put(ChunkContext context, EncryptedChunk chunk) {
     context.checkDeadline();
     beforePut.accept(chunk.id());
     synchronized (this) {
@@ -199,21 +199,21 @@ public final class MemoryChunks implements ChunkService, VolumeService {
       if (fullVolumes.contains(chunk.id().volumeNumber())) {
         throw told(ErrorCode.VOLUME_FULL);
       }
-      SealedChunk copy =
-          new SealedChunk(
+      EncryptedChunk copy =
+          new EncryptedChunk(
               chunk.id(),
               chunk.plainBytes(),
               chunk.recovery(),
-              Arrays.copyOf(chunk.buffer(), chunk.sealedBytes()),
-              chunk.sealedBytes());
-      SealedChunk stored = chunks.putIfAbsent(chunk.id(), copy);
+              Arrays.copyOf(chunk.buffer(), chunk.encryptedBytes()),
+              chunk.encryptedBytes());
+      EncryptedChunk stored = chunks.putIfAbsent(chunk.id(), copy);
       if (stored != null && !same(stored, copy)) {
         throw told(ErrorCode.CHUNK_DIFFERS);
       }
     }
   }
 
-  private static boolean same(SealedChunk one, SealedChunk other) {
+  private static boolean same(EncryptedChunk one, EncryptedChunk other) {
     return one.recovery().equals(other.recovery()) && Arrays.equals(one.buffer(), other.buffer());
   }
 
@@ -223,17 +223,19 @@ public final class MemoryChunks implements ChunkService, VolumeService {
     beforeRead.accept(id);
     synchronized (this) {
       checkUp();
-      SealedChunk chunk = find(id);
+      EncryptedChunk chunk = find(id);
       if (rotten.contains(id)) {
         damaged.add(id);
         throw told(ErrorCode.CORRUPT_DATA);
       }
-      int frames = SealedChunk.frameCount(chunk.plainBytes());
+      int frames = EncryptedChunk.frameCount(chunk.plainBytes());
       if (firstFrame < 0 || frameCount < 1 || firstFrame > frames - frameCount) {
         throw told(ErrorCode.INVALID_RANGE);
       }
-      int from = firstFrame * SealedChunk.SEALED_FRAME_BYTES;
-      int to = Math.min(chunk.sealedBytes(), from + frameCount * SealedChunk.SEALED_FRAME_BYTES);
+      int from = firstFrame * EncryptedChunk.ENCRYPTED_FRAME_BYTES;
+      int to =
+          Math.min(
+              chunk.encryptedBytes(), from + frameCount * EncryptedChunk.ENCRYPTED_FRAME_BYTES);
       System.arraycopy(chunk.buffer(), from, target, 0, to - from);
       framesRead += frameCount;
       return to - from;
@@ -304,7 +306,7 @@ public final class MemoryChunks implements ChunkService, VolumeService {
     return wanted.minus(census(volume, wanted));
   }
 
-  private static Optional<SealedChunk> whole(ChunkService node, ChunkId chunk) {
+  private static Optional<EncryptedChunk> whole(ChunkService node, ChunkId chunk) {
     try {
       return node.readWhole(SampleChunks.context(0), chunk);
     } catch (MillraceException e) {
@@ -315,7 +317,7 @@ public final class MemoryChunks implements ChunkService, VolumeService {
     }
   }
 
-  private synchronized void restore(SealedChunk copy, long epoch) {
+  private synchronized void restore(EncryptedChunk copy, long epoch) {
     if (!new VolumeEpoch(epoch, true).equals(epochs.get(copy.id().volume()))) {
       throw told(ErrorCode.STALE_EPOCH);
     }
@@ -351,7 +353,7 @@ public final class MemoryChunks implements ChunkService, VolumeService {
       ChunkSet bad = ChunkSet.of(damaged.stream().filter(held::contains).toList());
       long bytes = 0;
       for (ChunkId chunk : held) {
-        bytes += find(chunk).sealedBytes();
+        bytes += find(chunk).encryptedBytes();
       }
       volumes.put(
           volume.getKey(),
@@ -382,8 +384,8 @@ public final class MemoryChunks implements ChunkService, VolumeService {
   }
 
   @GuardedBy("this")
-  private SealedChunk find(ChunkId id) {
-    SealedChunk chunk = chunks.get(id);
+  private EncryptedChunk find(ChunkId id) {
+    EncryptedChunk chunk = chunks.get(id);
     if (chunk == null) {
       throw told(ErrorCode.NO_SUCH_KEY);
     }

@@ -163,8 +163,8 @@ public final class MemoryCluster {
       }
       byte[] sent = procedure.request().write(request);
       return procedure
-          .answer()
-          .read(other.procedures.answer(self, procedure.service().port(), procedure.path(), sent));
+          .response()
+          .read(other.procedures.handle(self, procedure.service().port(), procedure.path(), sent));
     }
 
     @Override

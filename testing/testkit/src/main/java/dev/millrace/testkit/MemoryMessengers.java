@@ -3,7 +3,7 @@ package dev.millrace.testkit;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.net.messenger.Messenger;
-import dev.millrace.net.messenger.Receiver;
+import dev.millrace.net.messenger.RequestHandler;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.wire.message.Message;
 import java.time.Duration;
@@ -23,26 +23,26 @@ public final class MemoryMessengers {
   private final Map<Identity, End> ends = new ConcurrentHashMap<>();
 
   /// The messenger of a further node, which is connected to all others.
-  public Messenger join(Identity self, Receiver receiver) {
-    End end = new End(self, receiver);
+  public Messenger join(Identity self, RequestHandler handler) {
+    End end = new End(self, handler);
     ends.put(self, end);
     return end;
   }
 
   private final class End implements Messenger {
     private final Identity self;
-    private final Receiver receiver;
+    private final RequestHandler handler;
     private final Map<Identity, Semaphore> credit = new ConcurrentHashMap<>();
     private final Map<Long, CompletableFuture<Message>> unanswered = new ConcurrentHashMap<>();
     private final AtomicLong asked = new AtomicLong();
 
-    End(Identity self, Receiver receiver) {
+    End(Identity self, RequestHandler handler) {
       this.self = self;
-      this.receiver = receiver;
+      this.handler = handler;
     }
 
     @Override
-    public Message ask(Identity peer, Message request, Duration within) {
+    public Message call(Identity peer, Message request, Duration within) {
       End other = ends.get(peer);
       if (other == null || ends.get(self) != this) {
         throw failure(ErrorCode.UNAVAILABLE, peer, "not connected");
@@ -78,18 +78,18 @@ public final class MemoryMessengers {
     private void work(
         Identity from, Message request, Duration within, CompletableFuture<Message> answer) {
       try {
-        answer.complete(receiver.answer(from, request, within));
+        answer.complete(handler.handle(from, request, within));
       } catch (RuntimeException | Error e) {
         answer.completeExceptionally(e);
       }
     }
 
     @Override
-    public void tell(Identity peer, Message message) {
+    public void sendOneWay(Identity peer, Message message) {
       Thread.ofVirtual()
           .start(() -> {
             try {
-              ask(peer, message, TELL_WITHIN);
+              call(peer, message, TELL_WITHIN);
             } catch (MillraceException e) {
               // No one is told.
             }

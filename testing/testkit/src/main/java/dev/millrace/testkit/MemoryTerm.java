@@ -3,10 +3,10 @@ package dev.millrace.testkit;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.net.Catalog;
-import dev.millrace.net.Term;
+import dev.millrace.net.LeadershipTerm;
 
 /// The first term of a catalog, which lasts until a test ends it. Thread-safe.
-public final class MemoryTerm implements Term {
+public final class MemoryTerm implements LeadershipTerm {
   private final MemoryCatalog catalog;
   private volatile boolean over;
   private volatile long lineage = 1;

@@ -7,14 +7,14 @@ import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.Program;
-import dev.millrace.model.ProgramShape;
+import dev.millrace.model.ProgramTraits;
 import dev.millrace.model.task.Acknowledgement;
 import dev.millrace.model.task.AttemptId;
-import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.HeldAttempt;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
+import dev.millrace.model.task.WorkerDirective;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.net.Worker;
 import dev.millrace.plugin.Split;
@@ -51,7 +51,7 @@ public final class MemoryWorker implements Worker {
 
   private final Work work;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-  private final BlockingQueue<Directive> calls = new LinkedBlockingQueue<>();
+  private final BlockingQueue<WorkerDirective> calls = new LinkedBlockingQueue<>();
   private volatile WorkerOffer offer;
   private volatile Consumer<TaskReport> balancer = _ -> {};
 
@@ -78,7 +78,7 @@ public final class MemoryWorker implements Worker {
   }
 
   /// The calls that concern attempts, in order, for the test to take.
-  public BlockingQueue<Directive> calls() {
+  public BlockingQueue<WorkerDirective> calls() {
     return calls;
   }
 
@@ -124,14 +124,14 @@ public final class MemoryWorker implements Worker {
   }
 
   @Override
-  public ProgramShape describe(Program program, JobOptions options) {
+  public ProgramTraits describe(Program program, JobOptions options) {
     if (program instanceof Program.Instruction instruction) {
       require(instruction.name());
     }
-    return new ProgramShape(
+    return new ProgramTraits(
         ResultKey.program(program, _ -> 1),
         new Split.Lines(),
-        ProgramShape.Answer.CONCATENATED,
+        ProgramTraits.ResultKind.CONCATENATED,
         Integer.MAX_VALUE,
         List.of());
   }
@@ -157,7 +157,7 @@ public final class MemoryWorker implements Worker {
 
   @Override
   public synchronized Acknowledgement start(TaskOrder order) {
-    calls.add(new Directive.Start(offer.node(), order));
+    calls.add(new WorkerDirective.Start(offer.node(), order));
     if (threads.isShutdown()) {
       return Acknowledgement.CLOSED;
     }
@@ -181,7 +181,7 @@ public final class MemoryWorker implements Worker {
 
   @Override
   public synchronized void cancel(AttemptId attempt) {
-    calls.add(new Directive.Cancel(offer.node(), attempt));
+    calls.add(new WorkerDirective.Cancel(offer.node(), attempt));
     stop(attempt);
   }
 
@@ -203,14 +203,14 @@ public final class MemoryWorker implements Worker {
 
   @Override
   public synchronized void release(List<AttemptId> attempts) {
-    calls.add(new Directive.Release(offer.node(), attempts));
+    calls.add(new WorkerDirective.Release(offer.node(), attempts));
     held.values().removeIf(one -> one.result().isPresent() && attempts.contains(one.attempt()));
   }
 
   @Override
   public synchronized void discard(List<AttemptId> attempts) {
     for (AttemptId attempt : attempts) {
-      calls.add(new Directive.Discard(offer.node(), attempt));
+      calls.add(new WorkerDirective.Discard(offer.node(), attempt));
       stop(attempt);
       held.remove(attempt);
     }
@@ -218,7 +218,7 @@ public final class MemoryWorker implements Worker {
 
   @Override
   public synchronized void endJob(JobId job) {
-    calls.add(new Directive.EndJob(offer.node(), job));
+    calls.add(new WorkerDirective.EndJob(offer.node(), job));
     for (HeldAttempt one : held()) {
       if (one.job().equals(job)) {
         stop(one.attempt());

@@ -331,7 +331,7 @@ public final class RandomCalls {
         new CatalogQuery.GetTasks(values.jobId(), values.maybe(values::taskId)),
         new CatalogQuery.GetHistory(values.jobId(), values.smallNatural()),
         new CatalogQuery.FindResult(values.digest()),
-        new CatalogQuery.FindKin(values.digest(), values.maybe(values::jobId)),
+        new CatalogQuery.FindReusableJobs(values.digest(), values.maybe(values::jobId)),
         new CatalogQuery.JobsInUse(values.some(4, values::jobId)),
         new CatalogQuery.VersionsToRewrap(
             values.smallNatural(), values.maybe(values::ref), limit()),
@@ -460,9 +460,9 @@ public final class RandomCalls {
           case CatalogQuery.GetHistory _ -> jobs.history();
           case CatalogQuery.GetTasks _ -> page(values::taskResult);
           case CatalogQuery.FindResult _ -> values.maybe(jobs::result);
-          case CatalogQuery.FindKin _ ->
+          case CatalogQuery.FindReusableJobs _ ->
               page(() ->
-                  new CatalogQuery.Kin(
+                  new CatalogQuery.ReusableJob(
                       jobs.job().withoutInputs(), values.storedVersion(), values.parts()));
           case CatalogQuery.FindJobFile _, CatalogQuery.FindAcls _ -> new Page<>(List.of(), true);
           case CatalogQuery.JobsInUse _ -> new HashSet<>(values.some(4, values::jobId));

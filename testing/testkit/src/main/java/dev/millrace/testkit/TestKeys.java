@@ -1,6 +1,6 @@
 package dev.millrace.testkit;
 
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.security.SecureRandom;
 
 /// Master keys that lie in no file.

@@ -12,7 +12,7 @@ import dev.millrace.model.task.TaskOrder;
 import dev.millrace.net.JobKeys;
 import dev.millrace.net.Registration;
 import dev.millrace.net.messenger.Messenger;
-import dev.millrace.net.messenger.Receiver;
+import dev.millrace.net.messenger.RequestHandler;
 import dev.millrace.net.task.RemoteWorkers;
 import dev.millrace.net.task.TaskTransport;
 import dev.millrace.net.task.WorkerHost;
@@ -35,7 +35,7 @@ public final class WorkerNetwork implements AutoCloseable {
     Message carry(Message request, UnaryOperator<Message> host);
   }
 
-  /// Keys that seal nothing and believe every result.
+  /// Keys that encrypt nothing and believe every result.
   public interface OpenKeys extends JobKeys {
     @Override
     default WrappedKey newSessionKey() {
@@ -43,7 +43,7 @@ public final class WorkerNetwork implements AutoCloseable {
     }
 
     @Override
-    default Bytes sealedFor(NodeId host, TaskOrder order) {
+    default Bytes encryptKeysFor(NodeId host, TaskOrder order) {
       return order.keys();
     }
 
@@ -94,14 +94,14 @@ public final class WorkerNetwork implements AutoCloseable {
   private Messenger join(Member member, MemoryCluster.Node node) {
     return messengers.join(
         Identity.of(MemoryCluster.ID, member),
-        new Receiver() {
+        new RequestHandler() {
           @Override
-          public Message answer(Identity from, Message request, Duration within) {
-            return cable.carry(request, arrived -> node.procedures().answer(from.node(), arrived));
+          public Message handle(Identity from, Message request, Duration within) {
+            return cable.carry(request, arrived -> node.procedures().handle(from.node(), arrived));
           }
 
           @Override
-          public Message greet(Identity claimed, Message hello) {
+          public Message handleHello(Identity claimed, Message hello) {
             throw new UnsupportedOperationException("no one joins here");
           }
         });

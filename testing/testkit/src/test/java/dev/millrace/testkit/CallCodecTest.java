@@ -60,7 +60,7 @@ final class CallCodecTest {
       }
       for (CatalogQuery<?> query : calls.queries()) {
         assertThat(CallCodec.readCall(CallCodec.call(query)))
-            .isEqualTo(new CallCodec.Call.Question(query));
+            .isEqualTo(new CallCodec.Call.Read(query));
       }
     }
   }
@@ -76,15 +76,15 @@ final class CallCodecTest {
 
   private static <R> void survives(RandomCalls calls, CatalogCommand<R> command) {
     R result = calls.answer(command);
-    byte[] bytes = CallCodec.answer(command, result);
-    Object read = CallCodec.readAnswer(command, bytes);
+    byte[] bytes = CallCodec.response(command, result);
+    Object read = CallCodec.readResponse(command, bytes);
     assertThat(read).as("%s", command).isEqualTo(result);
   }
 
   private static <R> void survives(RandomCalls calls, CatalogQuery<R> query) {
     R result = calls.answer(query);
-    byte[] bytes = CallCodec.answer(query, result);
-    Object read = CallCodec.readAnswer(query, bytes);
+    byte[] bytes = CallCodec.response(query, result);
+    Object read = CallCodec.readResponse(query, bytes);
     assertThat(read).as("%s", query).isEqualTo(result);
   }
 
@@ -130,10 +130,10 @@ final class CallCodecTest {
             Volume.State.SEALED,
             Long.MAX_VALUE);
     byte[] answer =
-        CallCodec.answer(
+        CallCodec.response(
             query, new LocatedVersion(version, Collections.nCopies(2 * promised, row)));
-    assertThat(answer.length).isBetween(CallCodec.ANSWER_BYTES - 192, CallCodec.ANSWER_BYTES);
-    assertThat(CallCodec.readAnswer(query, answer).volumes().size())
+    assertThat(answer.length).isBetween(CallCodec.RESPONSE_BYTES - 192, CallCodec.RESPONSE_BYTES);
+    assertThat(CallCodec.readResponse(query, answer).volumes().size())
         .isGreaterThanOrEqualTo(promised);
   }
 
@@ -154,19 +154,19 @@ final class CallCodecTest {
   }
 
   private static <R> byte[] answerBytes(RandomCalls calls, CatalogQuery<R> query) {
-    return CallCodec.answer(query, calls.answer(query));
+    return CallCodec.response(query, calls.answer(query));
   }
 
   private static <R> byte[] answerBytes(RandomCalls calls, CatalogCommand<R> command) {
-    return CallCodec.answer(command, calls.answer(command));
+    return CallCodec.response(command, calls.answer(command));
   }
 
   @Test
   void everyCodeOfAFailureSurvivesTheTrip() {
     CatalogCommand<?> command = new CatalogCommand.Touch(java.util.Optional.empty());
     for (ErrorCode code : ErrorCode.values()) {
-      byte[] bytes = CallCodec.answer(new MillraceException(code, "it: broke: go"));
-      assertThatThrownBy(() -> CallCodec.readAnswer(command, bytes))
+      byte[] bytes = CallCodec.response(new MillraceException(code, "it: broke: go"));
+      assertThatThrownBy(() -> CallCodec.readResponse(command, bytes))
           .hasMessage("it: broke: go")
           .isInstanceOfSatisfying(
               MillraceException.class, e -> assertThat(e.code()).isEqualTo(code));
@@ -208,11 +208,11 @@ final class CallCodecTest {
   }
 
   private static Consumer<byte[]> read(CatalogCommand<?> command) {
-    return bytes -> CallCodec.readAnswer(command, bytes);
+    return bytes -> CallCodec.readResponse(command, bytes);
   }
 
   private static Consumer<byte[]> read(CatalogQuery<?> query) {
-    return bytes -> CallCodec.readAnswer(query, bytes);
+    return bytes -> CallCodec.readResponse(query, bytes);
   }
 
   private static void refused(SplittableRandom random, byte[] whole, Consumer<byte[]> reader) {
@@ -280,10 +280,10 @@ final class CallCodecTest {
   @Test
   void anAnswerToAnotherQuestionIsRefused() {
     byte[] answer =
-        CallCodec.answer(
+        CallCodec.response(
             new CatalogCommand.Touch(java.util.Optional.empty()), CatalogCommand.Done.DONE);
     assertThatThrownBy(
-            () -> CallCodec.readAnswer(new CatalogQuery.ListBuckets(Optional.empty()), answer))
+            () -> CallCodec.readResponse(new CatalogQuery.ListBuckets(Optional.empty()), answer))
         .isInstanceOfSatisfying(
             MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.IO_ERROR));
   }

@@ -9,8 +9,8 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.http.HttpConfig;
 import dev.millrace.http.HttpLimits;
 import dev.millrace.http.HttpServer;
-import dev.millrace.http.Proxies;
 import dev.millrace.http.Response;
+import dev.millrace.http.TrustedProxies;
 import dev.millrace.http.client.Call;
 import dev.millrace.http.client.ConnectionPool;
 import dev.millrace.http.client.HttpConnection;
@@ -104,9 +104,9 @@ final class DataPortTest {
     for (Service service : Service.values()) {
       var call = new ControlCall(echo(service).path(), WORD).message();
       if (service.port() == Service.Port.CONTROL && service.admits(Set.of(role))) {
-        assertThat(server.procedures().answer(caller, call).body()).isEqualTo(WORD);
+        assertThat(server.procedures().handle(caller, call).body()).isEqualTo(WORD);
       } else {
-        assertThat(failure(() -> server.procedures().answer(caller, call)).code())
+        assertThat(failure(() -> server.procedures().handle(caller, call)).code())
             .isEqualTo(ErrorCode.ACCESS_DENIED);
       }
     }
@@ -191,7 +191,7 @@ final class DataPortTest {
             Optional.empty(),
             Optional.of(server.connections().serverContext()),
             Optional.empty(),
-            Proxies.NONE,
+            TrustedProxies.NONE,
             HttpLimits.standard());
     try (var _ =
         HttpServer.start(

@@ -82,7 +82,7 @@ final class GoldenCallsTest {
     for (CatalogQuery<?> query : calls.queries()) {
       String name = query.getClass().getSimpleName();
       Golden written = require(golden, name, Golden.of(CallCodec.call(query), text(query)));
-      CallCodec.Call.Question read = (CallCodec.Call.Question) CallCodec.readCall(written.bytes());
+      CallCodec.Call.Read read = (CallCodec.Call.Read) CallCodec.readCall(written.bytes());
       assertThat(text(read.query())).as(name).isEqualTo(written.text());
       assertThat(CallCodec.call(read.query())).as(name).isEqualTo(written.bytes());
     }
@@ -96,8 +96,8 @@ final class GoldenCallsTest {
     calls.queries().forEach(query -> answer(golden, calls, query));
     MillraceException failure = new MillraceException(ErrorCode.NO_SUCH_JOB, "it: broke: go");
     Golden written =
-        require(golden, "Failure", Golden.of(CallCodec.answer(failure), "it: broke: go"));
-    assertThat(CallCodec.answer(failure)).isEqualTo(written.bytes());
+        require(golden, "Failure", Golden.of(CallCodec.response(failure), "it: broke: go"));
+    assertThat(CallCodec.response(failure)).isEqualTo(written.bytes());
   }
 
   private static <R> void answer(
@@ -105,10 +105,10 @@ final class GoldenCallsTest {
     R result = calls.answer(command);
     String name = command.getClass().getSimpleName();
     Golden written =
-        require(golden, name, Golden.of(CallCodec.answer(command, result), text(result)));
-    R read = CallCodec.readAnswer(command, written.bytes());
+        require(golden, name, Golden.of(CallCodec.response(command, result), text(result)));
+    R read = CallCodec.readResponse(command, written.bytes());
     assertThat(text(read)).as(name).isEqualTo(written.text());
-    assertThat(CallCodec.answer(command, read)).as(name).isEqualTo(written.bytes());
+    assertThat(CallCodec.response(command, read)).as(name).isEqualTo(written.bytes());
   }
 
   private static <R> void answer(
@@ -116,10 +116,10 @@ final class GoldenCallsTest {
     R result = calls.answer(query);
     String name = query.getClass().getSimpleName();
     Golden written =
-        require(golden, name, Golden.of(CallCodec.answer(query, result), text(result)));
-    R read = CallCodec.readAnswer(query, written.bytes());
+        require(golden, name, Golden.of(CallCodec.response(query, result), text(result)));
+    R read = CallCodec.readResponse(query, written.bytes());
     assertThat(text(read)).as(name).isEqualTo(written.text());
-    assertThat(CallCodec.answer(query, read)).as(name).isEqualTo(written.bytes());
+    assertThat(CallCodec.response(query, read)).as(name).isEqualTo(written.bytes());
   }
 
   private static Golden require(Map<String, Golden> golden, String name, Golden now) {

@@ -48,8 +48,8 @@ final class OlderMasterTest {
   }
 
   private static byte[] answer(byte[] call) {
-    if (CallCodec.readCall(call) instanceof CallCodec.Call.Question(CatalogQuery.CountSessions q)) {
-      return CallCodec.answer(q, 0);
+    if (CallCodec.readCall(call) instanceof CallCodec.Call.Read(CatalogQuery.CountSessions q)) {
+      return CallCodec.response(q, 0);
     }
     throw new MillraceException(
         ErrorCode.HOME_VERSION, "a call: a newer version wrote it: upgrade");

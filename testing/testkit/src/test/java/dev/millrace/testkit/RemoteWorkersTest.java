@@ -22,11 +22,11 @@ import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.Standing;
 import dev.millrace.model.task.Acknowledgement;
 import dev.millrace.model.task.AttemptId;
-import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.HeldAttempt;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
+import dev.millrace.model.task.WorkerDirective;
 import dev.millrace.net.JobKeys;
 import dev.millrace.net.Registration;
 import dev.millrace.net.Worker;
@@ -82,7 +82,7 @@ final class RemoteWorkersTest {
 
   private void start(TaskOrder order) throws InterruptedException {
     assertThat(remote.start(order)).isEqualTo(Acknowledgement.TAKEN);
-    expect(new Directive.Start(NODE, order));
+    expect(new WorkerDirective.Start(NODE, order));
   }
 
   private TaskReport.Finished finish(AttemptId attempt, int stateBytes) {
@@ -95,12 +95,12 @@ final class RemoteWorkersTest {
   /// Gives the worker a result that no balancer has heard of.
   private HeldAttempt keep(TaskOrder order, int stateBytes) throws InterruptedException {
     assertThat(worker.start(order)).isEqualTo(Acknowledgement.TAKEN);
-    expect(new Directive.Start(NODE, order));
+    expect(new WorkerDirective.Start(NODE, order));
     return HeldAttempt.of(order, Optional.of(finish(order.attempt(), stateBytes).result()));
   }
 
-  private void expect(Directive... calls) throws InterruptedException {
-    for (Directive call : calls) {
+  private void expect(WorkerDirective... calls) throws InterruptedException {
+    for (WorkerDirective call : calls) {
       assertThat(worker.calls().take()).isEqualTo(call);
     }
   }
@@ -162,7 +162,7 @@ final class RemoteWorkersTest {
             .toList();
     orders.forEach(remote::start);
     for (TaskOrder order : orders) {
-      expect(new Directive.Start(NODE, order));
+      expect(new WorkerDirective.Start(NODE, order));
     }
   }
 
@@ -222,8 +222,8 @@ final class RemoteWorkersTest {
     assertThat(finish(FIRST.attempt(), 0)).isEqualTo(next.next(TaskReport.class));
     adopted.discard(List.of(SECOND.attempt()));
     expect(
-        new Directive.Cancel(NODE, SECOND.attempt()),
-        new Directive.Release(NODE, List.of(SECOND.attempt())));
+        new WorkerDirective.Cancel(NODE, SECOND.attempt()),
+        new WorkerDirective.Release(NODE, List.of(SECOND.attempt())));
   }
 
   @Test
@@ -242,9 +242,9 @@ final class RemoteWorkersTest {
     network.members().put(MEMBER);
     assertThat(news.next(Worker.class).held()).isEmpty();
     expect(
-        new Directive.Discard(NODE, FIRST.attempt()),
-        new Directive.Release(NODE, List.of(SECOND.attempt())),
-        new Directive.EndJob(NODE, JOB));
+        new WorkerDirective.Discard(NODE, FIRST.attempt()),
+        new WorkerDirective.Release(NODE, List.of(SECOND.attempt())),
+        new WorkerDirective.EndJob(NODE, JOB));
     assertThat(worker.held()).isEmpty();
   }
 
@@ -254,7 +254,8 @@ final class RemoteWorkersTest {
     start(SECOND);
     assertThat(finish(FIRST.attempt(), 0)).isEqualTo(news.next(TaskReport.class));
     remote.endJob(JOB);
-    expect(new Directive.Discard(NODE, SECOND.attempt()), new Directive.EndJob(NODE, JOB));
+    expect(
+        new WorkerDirective.Discard(NODE, SECOND.attempt()), new WorkerDirective.EndJob(NODE, JOB));
   }
 
   @Test
@@ -284,11 +285,11 @@ final class RemoteWorkersTest {
     worker.changeOffer(TestValues.workerOffer(NODE, NODE, 3, 9, Equipment.UNKNOWN, 0));
     assertThat(news.next(Worker.class).offer()).isEqualTo(worker.offer().servingSince(EPOCH));
     network.members().put(MEMBER.with(Standing.DRAINING));
-    assertThat(news.next(Worker.class).offer().places()).isZero();
+    assertThat(news.next(Worker.class).offer().maxStartedTasks()).isZero();
     network.members().put(MEMBER.with(Standing.DRAINING).with(Liveness.SUSPECT));
     assertThat(news.next(Suspected.class).suspect()).isTrue();
     network.members().put(MEMBER);
-    assertThat(news.next(Worker.class).offer().places()).isEqualTo(9);
+    assertThat(news.next(Worker.class).offer().maxStartedTasks()).isEqualTo(9);
     assertThat(news.next(Suspected.class).suspect()).isFalse();
     network.members().remove(NODE);
     news.next(Lost.class);
@@ -298,7 +299,7 @@ final class RemoteWorkersTest {
   void theAttemptsOfAWorkerThatIsStoppedInOrderFailBeforeItIsLost() throws InterruptedException {
     start(FIRST);
     offered.close();
-    assertThat(news.next(Worker.class).offer().places()).isZero();
+    assertThat(news.next(Worker.class).offer().maxStartedTasks()).isZero();
     assertThat(news.next(TaskReport.Failed.class).code()).isEqualTo(ErrorCode.UNAVAILABLE);
     assertThat(news.next(Lost.class).node()).isEqualTo(NODE);
   }
@@ -323,17 +324,17 @@ final class RemoteWorkersTest {
     workers.close();
     keep(FIRST, 0);
     CountDownLatch watched = new CountDownLatch(1);
-    Bytes sealed = SampleTasks.bytes(33);
+    Bytes encrypted = SampleTasks.bytes(33);
     RemoteWorkers strict =
         network.balancer(
             EPOCH + 1,
             new WorkerNetwork.OpenKeys() {
               @Override
-              public Bytes sealedFor(NodeId node, TaskOrder order) {
+              public Bytes encryptKeysFor(NodeId node, TaskOrder order) {
                 if (order.attempt().number() == 1) {
                   throw failure(ErrorCode.TIMEOUT);
                 }
-                return sealed;
+                return encrypted;
               }
 
               @Override
@@ -346,16 +347,16 @@ final class RemoteWorkersTest {
     Worker doubted = next.next(Worker.class);
     watched.countDown();
     assertThat(next.next(TaskReport.Failed.class).attempt()).isEqualTo(FIRST.attempt());
-    expect(new Directive.Release(NODE, List.of(FIRST.attempt())));
+    expect(new WorkerDirective.Release(NODE, List.of(FIRST.attempt())));
     assertThat(doubted.held()).isEmpty();
     TaskOrder order = order(EPOCH + 1, 2);
     doubted.start(order(EPOCH + 1, 1));
     doubted.start(order);
     assertThat(next.next(TaskReport.Failed.class).code()).isEqualTo(ErrorCode.TIMEOUT);
-    expect(new Directive.Start(NODE, order.withKeys(sealed)));
+    expect(new WorkerDirective.Start(NODE, order.withKeys(encrypted)));
     finish(order.attempt(), 0);
     assertThat(next.next(TaskReport.Failed.class).code()).isEqualTo(ErrorCode.ACCESS_DENIED);
-    expect(new Directive.Release(NODE, List.of(order.attempt())));
+    expect(new WorkerDirective.Release(NODE, List.of(order.attempt())));
     assertThat(strict.refusedReports()).isEqualTo(2);
   }
 
@@ -411,7 +412,7 @@ final class RemoteWorkersTest {
     network.use((request, to) -> to.apply(request));
     news.next(Worker.class);
     offered.close();
-    assertThat(news.next(Worker.class).offer().places()).isZero();
+    assertThat(news.next(Worker.class).offer().maxStartedTasks()).isZero();
     news.next(Lost.class);
   }
 }

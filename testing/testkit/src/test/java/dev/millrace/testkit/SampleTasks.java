@@ -18,8 +18,8 @@ import dev.millrace.model.Stored;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.WrappedKey;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.InputPart;
@@ -62,7 +62,7 @@ final class SampleTasks {
         List.of(
             new InputPart(6, "a", input, Optional.of(stored), 170, 60),
             new InputPart(7, "b", input, Optional.empty(), 0, 40)),
-        new WriteOrder(
+        new VersionWriteSpec(
             BucketName.RESULTS,
             new ObjectKey("out"),
             new VersionId(new Id128(11, 12)),

@@ -14,13 +14,13 @@ import dev.millrace.model.Program;
 import dev.millrace.model.Step;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.AttemptId;
-import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.HeldAttempt;
 import dev.millrace.model.task.JobProgram;
 import dev.millrace.model.task.ReductionInput;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
+import dev.millrace.model.task.WorkerDirective;
 import dev.millrace.wire.message.Header;
 import dev.millrace.wire.task.Encoding;
 import dev.millrace.wire.task.TaskEnvelope;
@@ -59,11 +59,11 @@ final class TaskEnvelopeTest {
           5,
           6,
           List.of(
-              new Directive.Start(NODE, ORDER),
-              new Directive.Cancel(NODE, ATTEMPT),
-              new Directive.Release(NODE, List.of(ATTEMPT)),
-              new Directive.Discard(NODE, ATTEMPT),
-              new Directive.EndJob(NODE, SampleTasks.JOB)));
+              new WorkerDirective.Start(NODE, ORDER),
+              new WorkerDirective.Cancel(NODE, ATTEMPT),
+              new WorkerDirective.Release(NODE, List.of(ATTEMPT)),
+              new WorkerDirective.Discard(NODE, ATTEMPT),
+              new WorkerDirective.EndJob(NODE, SampleTasks.JOB)));
 
   private static final WorkerStatus STATUS =
       new WorkerStatus(
@@ -121,7 +121,8 @@ final class TaskEnvelopeTest {
             true,
             Optional.empty(),
             ORDER.keys());
-    var request = new WorkerRequest(7, 2, -3, 4, 5, 6, List.of(new Directive.Start(NODE, order)));
+    var request =
+        new WorkerRequest(7, 2, -3, 4, 5, 6, List.of(new WorkerDirective.Start(NODE, order)));
 
     assertThat(TaskEnvelope.request(TaskEnvelope.body(request, Encoding.PROTOBUF)))
         .isEqualTo(request);

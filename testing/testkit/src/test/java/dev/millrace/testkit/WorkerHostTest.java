@@ -9,7 +9,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.Role;
-import dev.millrace.model.task.Directive;
+import dev.millrace.model.task.WorkerDirective;
 import dev.millrace.net.task.WorkerHost;
 import dev.millrace.wire.message.Header;
 import dev.millrace.wire.message.Message;
@@ -33,13 +33,14 @@ final class WorkerHostTest {
   private final WorkerHost host =
       new WorkerHost(node.self(), node.procedures(), new SplittableRandom(1));
   private final MemoryWorker worker = new MemoryWorker(SampleTasks.offer(node.self()));
-  private final Directive start = new Directive.Start(node.self(), SampleTasks.order(7, 1));
+  private final WorkerDirective start =
+      new WorkerDirective.Start(node.self(), SampleTasks.order(7, 1));
 
   @BeforeEach
   void openSession() {
     host.add(worker);
     node.procedures()
-        .answer(
+        .handle(
             balancer, message(new WorkerRequest(7, 2, 0, 0, 0, 0, List.of()), Encoding.PROTOBUF));
   }
 
@@ -52,7 +53,7 @@ final class WorkerHostTest {
   }
 
   private void assertRefused(NodeId caller, Message message, ErrorCode code) {
-    assertThatThrownBy(() -> node.procedures().answer(caller, message))
+    assertThatThrownBy(() -> node.procedures().handle(caller, message))
         .isInstanceOfSatisfying(MillraceException.class, e -> assertThat(e.code()).isEqualTo(code));
     assertThat(worker.calls()).isEmpty();
   }
@@ -60,7 +61,7 @@ final class WorkerHostTest {
   @ParameterizedTest
   @EnumSource
   void aBatchIsAcknowledgedInItsOwnEncoding(Encoding encoding) {
-    Message answer = node.procedures().answer(balancer, batch(7, 2, encoding));
+    Message answer = node.procedures().handle(balancer, batch(7, 2, encoding));
     assertThat(worker.calls()).containsExactly(start);
     assertThat(answer.header()).isEqualTo(new Header.WorkerStatus(SampleTasks.JOB, 0));
     assertThat(Encoding.of(answer.body())).isEqualTo(encoding);
@@ -97,7 +98,7 @@ final class WorkerHostTest {
     }
     bad.forEach(message -> assertRefused(balancer, message, ErrorCode.INVALID_ARGUMENT));
     assertThat(host.refusedRequests()).isEqualTo(bad.size());
-    node.procedures().answer(balancer, good);
+    node.procedures().handle(balancer, good);
     assertThat(worker.calls()).containsExactly(start);
   }
 }

@@ -6,8 +6,8 @@ import dev.millrace.base.Id128;
 import dev.millrace.model.NodeId;
 import dev.millrace.net.messenger.CurveKeyPair;
 import dev.millrace.net.messenger.LocalIdentity;
-import dev.millrace.net.messenger.Members;
-import dev.millrace.net.messenger.Receiver;
+import dev.millrace.net.messenger.MemberKeys;
+import dev.millrace.net.messenger.RequestHandler;
 import dev.millrace.net.messenger.ZmqMessenger;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.wire.message.Message;
@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 final class ZmqMessengerContractTest extends AbstractMessengerTest {
   private final LocalIdentity first = self(1);
   private final LocalIdentity second = self(2);
-  private final Members members =
-      new Members() {
+  private final MemberKeys memberKeys =
+      new MemberKeys() {
         @Override
         public Optional<Identity> withKey(Bytes curveKey) {
           return Stream.of(first.identity(), second.identity())
@@ -46,13 +46,13 @@ final class ZmqMessengerContractTest extends AbstractMessengerTest {
   }
 
   @Override
-  protected List<End> connect(Receiver ofFirst, Receiver ofSecond) {
+  protected List<End> connect(RequestHandler ofFirst, RequestHandler ofSecond) {
     ZmqMessenger listening =
-        new ZmqMessenger(first, Optional.of(loopback(0)), members, ofFirst, Clock.system());
+        new ZmqMessenger(first, Optional.of(loopback(0)), memberKeys, ofFirst, Clock.system());
     ZmqMessenger connecting =
-        new ZmqMessenger(second, Optional.empty(), members, ofSecond, Clock.system());
+        new ZmqMessenger(second, Optional.empty(), memberKeys, ofSecond, Clock.system());
     connecting.connect(Map.of(first.identity(), loopback(listening.port().orElseThrow())));
-    connecting.ask(
+    connecting.call(
         first.identity(), Message.of(MessageType.ALIVE, Bytes.EMPTY), Duration.ofMinutes(1));
     return List.of(new End(first.identity(), listening), new End(second.identity(), connecting));
   }

@@ -156,14 +156,14 @@ public final class ClusterJson {
     return Set.copyOf(json.texts("roles").stream().map(Role::parse).toList());
   }
 
-  private static JsonObject of(MasterStatus seat) {
+  private static JsonObject of(MasterStatus voter) {
     return new JsonObject()
-        .with("id", seat.master().id().toString())
-        .with("raft", seat.master().raft().toString())
-        .with("data", seat.master().data().toString())
-        .with("leads", seat.leads())
-        .with("answers", seat.answers())
-        .with("missingEntries", seat.missingEntries());
+        .with("id", voter.master().id().toString())
+        .with("raft", voter.master().raft().toString())
+        .with("data", voter.master().data().toString())
+        .with("leads", voter.leads())
+        .with("answers", voter.answers())
+        .with("missingEntries", voter.missingEntries());
   }
 
   private static MasterStatus master(JsonObject json) {

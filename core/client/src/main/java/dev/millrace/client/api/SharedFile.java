@@ -78,7 +78,7 @@ public record SharedFile(Path path, long device, long inode) {
   /// so don't call it on a thread that others wait for.
   public FileChannel open(OpenOption option) {
     requireThere();
-    Optional<DataFolders.Found> around = new DataFolders().around(path);
+    Optional<DataFolders.Found> around = new DataFolders().findEnclosing(path);
     if (around.isPresent()) {
       throw notOpened("it belongs to " + around.get());
     }

@@ -11,7 +11,7 @@ import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
@@ -134,7 +134,7 @@ public final class FolderZip implements AutoCloseable {
         files.list(ListRequest.all(bucket, key.value()).limitedTo(1)).entries().stream()
             .filter(listed -> listed.key().equals(key))
             .findAny()
-            .orElseThrow(() -> Missing.object(bucket, key.value())));
+            .orElseThrow(() -> NotFoundErrors.object(bucket, key.value())));
   }
 
   private void addFolder(BucketName bucket, String folder, UnaryOperator<String> naming) {
@@ -147,7 +147,7 @@ public final class FolderZip implements AutoCloseable {
       next = page.next().map(next.get()::from);
     }
     if (!found) {
-      throw Missing.prefix(Text.printable(bucket + "/" + folder), bucket);
+      throw NotFoundErrors.prefix(Text.printable(bucket + "/" + folder), bucket);
     }
   }
 

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 /// can go to another node. Thread-safe.
 final class ApiPool implements AutoCloseable {
   @GuardedBy("this")
-  private final Map<String, Api> apis = new HashMap<>();
+  private final Map<String, ApiClient> apis = new HashMap<>();
 
   @GuardedBy("this")
   private boolean closed;
@@ -26,7 +26,7 @@ final class ApiPool implements AutoCloseable {
   }
 
   /// @param name the cache key, which must differ whenever the address or credentials do
-  synchronized Api get(String name, Supplier<Api> make) {
+  synchronized ApiClient get(String name, Supplier<ApiClient> make) {
     if (closed) {
       throw new MillraceException(ErrorCode.INTERRUPTED, "client: it was closed: open another one");
     }
@@ -35,12 +35,12 @@ final class ApiPool implements AutoCloseable {
 
   /// Aborts any calls in progress to one node.
   synchronized void breakOff(String name) {
-    Optional.ofNullable(apis.get(name)).ifPresent(Api::breakOff);
+    Optional.ofNullable(apis.get(name)).ifPresent(ApiClient::breakOff);
   }
 
   @Override
   public synchronized void close() {
     closed = true;
-    apis.values().forEach(Api::close);
+    apis.values().forEach(ApiClient::close);
   }
 }

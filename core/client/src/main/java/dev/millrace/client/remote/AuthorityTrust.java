@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// accepted once the gateway uses the token to prove that the authority is genuine. The token is
 /// not sent before then. Thread-safe.
 public final class AuthorityTrust implements TlsChoice {
-  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
   private static final int PROOF_BYTES = 256;
   private static final Optional<String> NAME = Optional.of(ServerCertificates.INTERNAL_NAME);
 
@@ -84,7 +84,7 @@ public final class AuthorityTrust implements TlsChoice {
     try {
       authority = learn(gateway);
     } catch (SSLException e) {
-      if (file.isEmpty() || !Api.answeredInClear(e)) {
+      if (file.isEmpty() || !ApiClient.respondedInClear(e)) {
         throw e;
       }
       told.accept(
@@ -103,16 +103,16 @@ public final class AuthorityTrust implements TlsChoice {
     try (ConnectionPool connections =
             new ConnectionPool(gateway.host(), gateway.port(), Optional.empty(), any);
         HttpConnection connection = connections.connect();
-        var _ = connection.limit(ANSWER_TIMEOUT)) {
+        var _ = connection.limit(RESPONSE_TIMEOUT)) {
       Call call = new Call("GET", ApiNames.AUTHORITY_PROOF, Map.of());
       connection.send(call, "Host: " + gateway + "\r\n", new byte[0], 0);
-      HttpReply answer = connection.receive(call.method());
-      if (answer.failed()) {
-        throw new IOException("it returned status " + answer.status());
+      HttpReply response = connection.receive(call.method());
+      if (response.failed()) {
+        throw new IOException("it returned status " + response.status());
       }
       X509Certificate authority = Objects.requireNonNull(last.get());
       byte[] expected = token.proofOf(Fingerprint.of(authority)).getBytes(US_ASCII);
-      if (!MessageDigest.isEqual(answer.body().readNBytes(PROOF_BYTES), expected)) {
+      if (!MessageDigest.isEqual(response.body().readNBytes(PROOF_BYTES), expected)) {
         throw new MillraceException(
             ErrorCode.UNAUTHENTICATED,
             "gateway %s: it doesn't recognise this home's token: copy the files 'gateways' and 'token' from a gateway's home again, or use 'millrace login'"

@@ -31,11 +31,11 @@ public final class CertificateTrust {
         ServerTrust.context(
             shown -> seen.set(new Seen(shown.fingerprint(), shown.publiclyTrusted())));
     try (ConnectionPool connections =
-        Api.connections(server, Optional.empty(), TlsChoice.of(context, Optional.empty()))) {
+        ApiClient.connections(server, Optional.empty(), TlsChoice.of(context, Optional.empty()))) {
       connections.discard(connections.connect());
       return Objects.requireNonNull(seen.get());
     } catch (IOException e) {
-      throw Api.unreached(server.getAuthority(), e);
+      throw ApiClient.unreached(server.getAuthority(), e);
     }
   }
 

@@ -18,12 +18,12 @@ final class Download {
   /// progress.
   private static final int ATTEMPTS_WITHOUT_PROGRESS = 3;
 
-  private final Dispatch nodes;
+  private final NodeDispatcher nodes;
   private final OutputStream sink;
   private final byte[] block;
   private long received;
 
-  Download(Dispatch nodes, OutputStream sink, int blockBytes) {
+  Download(NodeDispatcher nodes, OutputStream sink, int blockBytes) {
     this.nodes = nodes;
     this.sink = sink;
     this.block = new byte[blockBytes];
@@ -42,7 +42,7 @@ final class Download {
   }
 
   /// @return the bytes received in all
-  private long runAt(Api api, LongFunction<Call> callFrom) {
+  private long runAt(ApiClient api, LongFunction<Call> callFrom) {
     int withoutProgress = 0;
     while (true) {
       long before = received;
@@ -66,11 +66,11 @@ final class Download {
   }
 
   /// @return whether the response was received completely
-  private boolean copy(HttpReply answer) {
+  private boolean copy(HttpReply response) {
     while (true) {
       int count;
       try {
-        count = answer.body().read(block, 0, block.length);
+        count = response.body().read(block, 0, block.length);
       } catch (IOException e) {
         return false;
       }

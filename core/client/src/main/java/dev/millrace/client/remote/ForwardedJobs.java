@@ -14,22 +14,22 @@ import java.util.function.BiConsumer;
 /// The `Jobs` implementation with which a gateway forwards calls to the primary balancer. Every
 /// call except `retryFailed` is retried if its response is lost.
 final class ForwardedJobs extends RemoteJobs implements PrimaryJobs {
-  private final Dispatch primary;
+  private final NodeDispatcher primary;
   private final RemoteJobs waiting;
   private final IdSource ids;
-  private final BiConsumer<JobId, OutputStream> answers;
+  private final BiConsumer<JobId, OutputStream> results;
 
   /// @param withLongTimeout the same primary, for callers who wait for a job
   ForwardedJobs(
-      Dispatch primary,
-      Dispatch withLongTimeout,
+      NodeDispatcher primary,
+      NodeDispatcher withLongTimeout,
       IdSource ids,
-      BiConsumer<JobId, OutputStream> answers) {
+      BiConsumer<JobId, OutputStream> results) {
     super(primary);
     this.primary = primary;
     this.waiting = new RemoteJobs(withLongTimeout);
     this.ids = ids;
-    this.answers = answers;
+    this.results = results;
   }
 
   @Override
@@ -59,7 +59,7 @@ final class ForwardedJobs extends RemoteJobs implements PrimaryJobs {
 
   @Override
   public void output(JobId id, OutputStream sink) {
-    answers.accept(id, sink);
+    results.accept(id, sink);
   }
 
   private JobId newId() {

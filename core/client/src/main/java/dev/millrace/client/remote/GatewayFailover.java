@@ -18,7 +18,7 @@ import java.util.function.Function;
 
 /// Sends calls to one of a cluster's gateways, and fails over to the next if it fails. A call tries
 /// each gateway at most once. Thread-safe.
-final class GatewayFailover implements Dispatch {
+final class GatewayFailover implements NodeDispatcher {
   /// A gateway that took this long to reject a call was waiting for the cluster, so trying the next
   /// gateway would only repeat the wait.
   private static final Duration LATE_REFUSAL = Duration.ofSeconds(5);
@@ -36,12 +36,12 @@ final class GatewayFailover implements Dispatch {
   }
 
   @Override
-  public <T> T attempt(BooleanSupplier repeatable, Function<Api, T> call) {
-    Set<Api> tried = new HashSet<>();
+  public <T> T attempt(BooleanSupplier repeatable, Function<ApiClient, T> call) {
+    Set<ApiClient> tried = new HashSet<>();
     MillraceException told = null;
     Gateway gateway = current;
     while (true) {
-      Api api = api(gateway);
+      ApiClient api = api(gateway);
       long startNanos = clock.nanoTime();
       try {
         T result = call.apply(api);
@@ -52,12 +52,12 @@ final class GatewayFailover implements Dispatch {
                     .gateways());
         return result;
       } catch (MillraceException e) {
-        if (!Dispatch.mayGoOn(e, repeatable)) {
+        if (!NodeDispatcher.mayGoOn(e, repeatable)) {
           throw e;
         }
         tried.add(api);
         // An error from a gateway that handled the call is more useful than a connection failure.
-        told = told != null && e.getCause() instanceof Api.Unreached ? told : e;
+        told = told != null && e.getCause() instanceof ApiClient.NotConnected ? told : e;
         Optional<Gateway> next = next(gateway, tried);
         next.ifPresent(other -> current = other);
         boolean refusedLate =
@@ -78,19 +78,20 @@ final class GatewayFailover implements Dispatch {
 
   /// Returns the next untried gateway in round-robin order, so that calls don't alternate between
   /// two failing gateways.
-  private Optional<Gateway> next(Gateway failed, Set<Api> tried) {
+  private Optional<Gateway> next(Gateway failed, Set<ApiClient> tried) {
     List<Gateway> all = new ArrayList<>(source.gateways());
     int index = all.stream().map(Gateway::address).toList().indexOf(failed.address());
     Collections.rotate(all, -Math.max(0, index));
     return all.stream().filter(gateway -> !tried.contains(api(gateway))).findFirst();
   }
 
-  private Api api(Gateway gateway) {
-    return pool.get(gateway.address() + gateway.token().authorization(), () -> new Api(gateway));
+  private ApiClient api(Gateway gateway) {
+    return pool.get(
+        gateway.address() + gateway.token().authorization(), () -> new ApiClient(gateway));
   }
 
   @Override
-  public Dispatch ownNode() {
+  public NodeDispatcher ownNode() {
     return source.gateways().stream()
         .filter(Gateway::own)
         .findFirst()

@@ -48,13 +48,13 @@ public final class MemberApis implements AutoCloseable {
   /// Returns a jobs API that sends each call to the current primary balancer.
   ///
   /// @param withLongTimeout the search to use for [Jobs#await]
-  /// @param answers implements [Jobs#output], which the primary can't serve
+  /// @param results implements [Jobs#output], which the primary can't serve
   public Jobs primary(
       Search search,
       Search withLongTimeout,
       IdSource ids,
-      BiConsumer<JobId, OutputStream> answers) {
-    return new ForwardedJobs(new AtLeader(search), new AtLeader(withLongTimeout), ids, answers);
+      BiConsumer<JobId, OutputStream> results) {
+    return new ForwardedJobs(new AtLeader(search), new AtLeader(withLongTimeout), ids, results);
   }
 
   /// Aborts the calls in progress to a member, so that they can go to another one.
@@ -66,12 +66,12 @@ public final class MemberApis implements AutoCloseable {
     return member.id() + "@" + member.addresses().data();
   }
 
-  private Api api(Member member) {
+  private ApiClient api(Member member) {
     Endpoint data = member.addresses().data();
     return pool.get(
         name(member),
         () ->
-            new Api(
+            new ApiClient(
                 data.toString(),
                 new ConnectionPool(data.host(), data.port(), contexts.apply(member.id()))));
   }
@@ -81,7 +81,7 @@ public final class MemberApis implements AutoCloseable {
     pool.close();
   }
 
-  private final class AtLeader implements Dispatch {
+  private final class AtLeader implements NodeDispatcher {
     private final Search search;
 
     AtLeader(Search search) {
@@ -89,19 +89,19 @@ public final class MemberApis implements AutoCloseable {
     }
 
     @Override
-    public <T> T attempt(BooleanSupplier repeatable, Function<Api, T> call) {
+    public <T> T attempt(BooleanSupplier repeatable, Function<ApiClient, T> call) {
       return search.atLeader(master -> outcome(api(master), repeatable, call)).get();
     }
 
     /// Runs a call, and throws only errors that the search may retry. A final error is wrapped in
     /// the returned supplier, so that it passes through the search.
     private static <T> Supplier<T> outcome(
-        Api api, BooleanSupplier repeatable, Function<Api, T> call) {
+        ApiClient api, BooleanSupplier repeatable, Function<ApiClient, T> call) {
       try {
-        T answer = call.apply(api);
-        return () -> answer;
+        T response = call.apply(api);
+        return () -> response;
       } catch (MillraceException e) {
-        if (!Dispatch.mayGoOn(e, repeatable)) {
+        if (!NodeDispatcher.mayGoOn(e, repeatable)) {
           return () -> {
             throw e;
           };

@@ -21,7 +21,7 @@ final class PagedCall {
   /// @param name the name of the list field in the response
   /// @return empty if the node doesn't support paging for this list
   static <E> Optional<Page<E>> page(
-      Dispatch api, Target target, int limit, String name, Function<JsonObject, E> read) {
+      NodeDispatcher api, Target target, int limit, String name, Function<JsonObject, E> read) {
     Check.that(limit >= 1 && limit <= Limits.PAGE_ENTRIES, "page of %d entries", limit);
     return ifKnown(api, target.with("limit", Integer.toString(limit)))
         .map(json -> new Page<>(json.objects(name, read), json.flag("last")));
@@ -29,7 +29,7 @@ final class PagedCall {
 
   /// Sends a request that is known to be valid. Returns empty if the node doesn't recognise its
   /// route or one of its parameters.
-  static Optional<JsonObject> ifKnown(Dispatch api, Target target) {
+  static Optional<JsonObject> ifKnown(NodeDispatcher api, Target target) {
     return Failures.emptyOn(ErrorCode.INVALID_ARGUMENT, () -> api.json(Call.of("GET", target)));
   }
 }

@@ -16,36 +16,37 @@ import java.util.List;
 
 /// `Admin` over the API.
 final class RemoteAdmin implements Admin {
-  private final Dispatch api;
+  private final NodeDispatcher api;
 
-  RemoteAdmin(Dispatch api) {
+  RemoteAdmin(NodeDispatcher api) {
     this.api = api;
   }
 
   @Override
   public List<NodeInfo> nodes() {
-    return api.json(Call.of("GET", Api.path("nodes"))).objects("nodes", AdminJson::node);
+    return api.json(Call.of("GET", ApiClient.path("nodes"))).objects("nodes", AdminJson::node);
   }
 
   @Override
   public DiskInfo addDisk(String path) {
     return AdminJson.disk(
         api.ownNode()
-            .json(Call.of("POST", Api.path("disks")), new JsonObject().with("path", path)));
+            .json(Call.of("POST", ApiClient.path("disks")), new JsonObject().with("path", path)));
   }
 
   @Override
   public void removeDisk(String path) {
-    api.ownNode().json(Call.of("DELETE", Api.path("disks").with("path", path)));
+    api.ownNode().json(Call.of("DELETE", ApiClient.path("disks").with("path", path)));
   }
 
   @Override
   public LedgerReport ledger(boolean current) {
     try {
       return ClusterJson.ledger(
-          api.json(Call.of("GET", Api.path("ledger").with("current", Boolean.toString(current)))));
+          api.json(
+              Call.of("GET", ApiClient.path("ledger").with("current", Boolean.toString(current)))));
     } catch (MillraceException e) {
-      if (Dispatch.lacksRoute(e)) {
+      if (NodeDispatcher.lacksRoute(e)) {
         return Admin.super.ledger(current);
       }
       throw e;
@@ -55,17 +56,18 @@ final class RemoteAdmin implements Admin {
   @Override
   public KeyRotation rotateKey() {
     return AdminJson.rotation(
-        api.json(Call.of("POST", Api.path("keys").segment("rotate")), new JsonObject()));
+        api.json(Call.of("POST", ApiClient.path("keys").segment("rotate")), new JsonObject()));
   }
 
   @Override
   public ScrubSummary scrub() {
-    return AdminJson.scrub(api.idempotent(Call.of("POST", Api.path("scrub")), new JsonObject()));
+    return AdminJson.scrub(
+        api.idempotent(Call.of("POST", ApiClient.path("scrub")), new JsonObject()));
   }
 
   @Override
   public List<NodeScrub> scrubAll() {
-    return api.idempotent(Call.of("POST", Api.path("scrub").segment("all")), new JsonObject())
+    return api.idempotent(Call.of("POST", ApiClient.path("scrub").segment("all")), new JsonObject())
         .objects("nodes", AdminJson::nodeScrub);
   }
 
@@ -76,7 +78,7 @@ final class RemoteAdmin implements Admin {
 
   @Override
   public Checkup doctor() {
-    return AdminJson.checkup(api.json(Call.of("GET", Api.path("doctor"))));
+    return AdminJson.checkup(api.json(Call.of("GET", ApiClient.path("doctor"))));
   }
 
   @Override
@@ -84,7 +86,7 @@ final class RemoteAdmin implements Admin {
     var _ =
         api.ownNode()
             .json(
-                Call.of("POST", Api.path("sandbox").segment("accept")),
+                Call.of("POST", ApiClient.path("sandbox").segment("accept")),
                 new JsonObject().with("level", level.label()));
   }
 }

@@ -29,9 +29,9 @@ import java.util.Set;
 
 /// `ClusterAdmin` over the API.
 final class RemoteCluster implements ClusterAdmin {
-  private final Dispatch api;
+  private final NodeDispatcher api;
 
-  RemoteCluster(Dispatch api) {
+  RemoteCluster(NodeDispatcher api) {
     this.api = api;
   }
 

@@ -43,38 +43,38 @@ final class RemoteFiles implements Files {
   /// node's limit of 64 KiB.
   private static final int LOST_REQUEST_BYTES = 48 << 10;
 
-  private final Dispatch api;
+  private final NodeDispatcher api;
 
   /// Generates version ids for puts that may fail over to a second gateway, so that the file is
   /// stored only once.
   @GuardedBy("this")
   private @Nullable IdSource ids;
 
-  RemoteFiles(Dispatch api) {
+  RemoteFiles(NodeDispatcher api) {
     this.api = api;
   }
 
   @Override
   public Bucket createBucket(BucketName name, Optional<StoragePolicy> policy) {
-    Target target = Api.path("buckets").segment(name.value()).withOptional("policy", policy);
+    Target target = ApiClient.path("buckets").segment(name.value()).withOptional("policy", policy);
     return ListJson.bucket(api.json(Call.of("PUT", target), new JsonObject()));
   }
 
   @Override
   public void deleteBucket(BucketName name) {
-    api.json(Call.of("DELETE", Api.path("buckets").segment(name.value())));
+    api.json(Call.of("DELETE", ApiClient.path("buckets").segment(name.value())));
   }
 
   @Override
   public List<Bucket> buckets() {
-    return api.json(Call.of("GET", Api.path("buckets"))).objects("buckets", ListJson::bucket);
+    return api.json(Call.of("GET", ApiClient.path("buckets"))).objects("buckets", ListJson::bucket);
   }
 
   @Override
   public ObjectInfo put(PutRequest request, InputStream body) {
     PutRequest named =
         !api.failsOver() || request.version().isPresent() ? request : request.as(newVersion());
-    Put put = new Put(named, body);
+    RemotePut put = new RemotePut(named, body);
     // A login may learn of a second gateway during a put that has no id.
     BooleanSupplier repeatable = () -> named.version().isPresent() && put.rewind();
     try {
@@ -113,10 +113,10 @@ final class RemoteFiles implements Files {
           new JsonObject().withObjects("versions", versions.subList(from, to), VersionJson::ref);
       try {
         lost.addAll(
-            api.idempotent(Call.of("POST", Api.path("lost")), body)
+            api.idempotent(Call.of("POST", ApiClient.path("lost")), body)
                 .objects("versions", VersionJson::ref));
       } catch (MillraceException e) {
-        if (!Dispatch.lacksRoute(e)) {
+        if (!NodeDispatcher.lacksRoute(e)) {
           throw e;
         }
         break;
@@ -138,7 +138,7 @@ final class RemoteFiles implements Files {
   @Override
   public ListPage list(ListRequest request) {
     Target target =
-        Api.path("list")
+        ApiClient.path("list")
             .segment(request.bucket().value())
             .with("prefix", request.prefix())
             .with("delimiter", request.delimiter())
@@ -182,7 +182,7 @@ final class RemoteFiles implements Files {
   @Override
   public ObjectInfo copy(
       ObjectRef source, BucketName bucket, ObjectKey key, Optional<FileAttributes> file) {
-    return copy(Api.path("copy"), source, bucket, key, file);
+    return copy(ApiClient.path("copy"), source, bucket, key, file);
   }
 
   private ObjectInfo copy(
@@ -203,7 +203,8 @@ final class RemoteFiles implements Files {
   @Override
   public ObjectInfo move(ObjectRef current, BucketName bucket, ObjectKey key) {
     try {
-      return copy(Api.path("copy").with("move", "true"), current, bucket, key, Optional.empty());
+      return copy(
+          ApiClient.path("copy").with("move", "true"), current, bucket, key, Optional.empty());
     } catch (MillraceException e) {
       boolean ontoItself = current.bucket().equals(bucket) && current.key().equals(key);
       if (e.code() != ErrorCode.INVALID_ARGUMENT || ontoItself) {
@@ -215,7 +216,7 @@ final class RemoteFiles implements Files {
 
   @Override
   public ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
-    Target target = Api.path("copy").with("ifCurrent", "true");
+    Target target = ApiClient.path("copy").with("ifCurrent", "true");
     // An older node refuses the parameter.
     return Failures.emptyOn(
             ErrorCode.INVALID_ARGUMENT,
@@ -230,7 +231,7 @@ final class RemoteFiles implements Files {
   }
 
   static Target object(String route, ObjectRef ref) {
-    return Api.path(route)
+    return ApiClient.path(route)
         .segment(ref.bucket().value())
         .with("key", ref.key().value())
         .withOptional("version", ref.version());

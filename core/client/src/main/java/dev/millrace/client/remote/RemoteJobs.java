@@ -35,9 +35,9 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
   /// A length that no program's name reaches.
   private static final int NAME_CHARS = 200;
 
-  private final Dispatch api;
+  private final NodeDispatcher api;
 
-  RemoteJobs(Dispatch api) {
+  RemoteJobs(NodeDispatcher api) {
     this.api = api;
   }
 
@@ -169,20 +169,20 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
 
   @Override
   public List<Resources> capacity() {
-    return api.json(Call.of("GET", Api.path("capacity")))
+    return api.json(Call.of("GET", ApiClient.path("capacity")))
         .objects(
             "workers", one -> new Resources(one.number("memoryBytes"), one.integer("milliCores")));
   }
 
   @Override
   public List<InstructionInfo> instructions() {
-    return api.json(Call.of("GET", Api.path("instructions")))
+    return api.json(Call.of("GET", ApiClient.path("instructions")))
         .objects("instructions", JobJson::instruction);
   }
 
   @Override
   public InstructionInfo instruction(String name) {
-    Target target = Api.path("instructions").with("name", shortened(name));
+    Target target = ApiClient.path("instructions").with("name", shortened(name));
     return api.json(Call.of("GET", target))
         .objects("instructions", JobJson::instruction)
         .getFirst();
@@ -197,7 +197,7 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
   }
 
   private static Target jobs() {
-    return Api.path("jobs");
+    return ApiClient.path("jobs");
   }
 
   static Target job(JobId id) {

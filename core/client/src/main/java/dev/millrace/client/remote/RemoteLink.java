@@ -33,7 +33,7 @@ public final class RemoteLink implements AutoCloseable {
   /// Where the bytes of a download came from.
   public record Sources(Map<NodeId, Long> bytesByNode, long gatewayBytes) {}
 
-  private final Api api;
+  private final ApiClient api;
   private final String path;
   private final Optional<String> file;
   private final Optional<String> password;
@@ -43,7 +43,7 @@ public final class RemoteLink implements AutoCloseable {
   /// @param file the path of a file or folder within a shared folder
   public RemoteLink(
       URI server, TlsChoice tls, String path, Optional<String> file, Optional<String> password) {
-    this.api = new Api(server, Optional.empty(), tls, Optional.empty());
+    this.api = new ApiClient(server, Optional.empty(), tls, Optional.empty());
     this.path = path;
     this.file = file;
     this.password = password;

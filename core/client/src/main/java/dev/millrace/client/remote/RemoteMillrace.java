@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 /// It connects on the first call, and then reuses its connections. A call fails with UNAVAILABLE if
 /// the node can't be reached.
 public final class RemoteMillrace implements Millrace {
-  private final Dispatch api;
+  private final NodeDispatcher api;
   private final Files files;
   private final RemoteJobs jobs;
   private final RemoteAdmin admin;
@@ -37,14 +37,14 @@ public final class RemoteMillrace implements Millrace {
 
   /// Creates a client that tries a local node's Unix domain socket before its URL.
   public RemoteMillrace(URI node, Optional<Path> socket, BearerToken token) {
-    this(new Api(new Gateway(node, socket, token, false)));
+    this(new ApiClient(new Gateway(node, socket, token, false)));
   }
 
-  RemoteMillrace(Dispatch api) {
+  RemoteMillrace(NodeDispatcher api) {
     this(api, new RemoteFiles(api));
   }
 
-  private RemoteMillrace(Dispatch api, Files files) {
+  private RemoteMillrace(NodeDispatcher api, Files files) {
     this.api = api;
     this.files = files;
     this.jobs = new RemoteJobs(api);
@@ -53,12 +53,12 @@ public final class RemoteMillrace implements Millrace {
 
   /// Returns a client of one node, without another to fall back on.
   public static RemoteMillrace of(Gateway gateway) {
-    return new RemoteMillrace(new Api(gateway));
+    return new RemoteMillrace(new ApiClient(gateway));
   }
 
   /// Returns a client of one node, for the calls that need no token, such as signing in.
   public static RemoteMillrace anonymous(URI node, TlsChoice tls) {
-    return new RemoteMillrace(new Api(node, Optional.empty(), tls, Optional.empty()));
+    return new RemoteMillrace(new ApiClient(node, Optional.empty(), tls, Optional.empty()));
   }
 
   /// Returns a client that reaches a cluster through any of its gateways. If one fails, the call
@@ -118,7 +118,7 @@ public final class RemoteMillrace implements Millrace {
 
   /// The number of other connections that the gateway has now.
   public int sessions() {
-    return api.json(Call.of("GET", Api.path("sessions"))).integer("sessions");
+    return api.json(Call.of("GET", ApiClient.path("sessions"))).integer("sessions");
   }
 
   /// Closes the connections, and aborts any calls in progress.

@@ -26,32 +26,34 @@ final class RemoteObject implements OpenObject {
   /// A size that no object reaches, with as many digits as the node reads.
   private static final long MAX_BYTES = 999_999_999_999_999_999L;
 
-  private final Dispatch nodes;
-  private final Api api;
-  private final Api.Reply reply;
+  private final NodeDispatcher nodes;
+  private final ApiClient api;
+  private final ApiClient.Reply reply;
   private final ObjectInfo info;
   private final ByteRange.Resolved part;
 
   /// @param nodes used to fetch the remainder if `api` fails
-  RemoteObject(Dispatch nodes, Api api, ObjectRef ref, ByteRange range) {
+  RemoteObject(NodeDispatcher nodes, ApiClient api, ObjectRef ref, ByteRange range) {
     // A download can't fail over while the node is writing directly to the file.
     this(nodes, api, api.download(call(ref, range), !nodes.failsOver()), ref, range);
   }
 
   /// Implements [dev.millrace.client.Files#openPart]. An older gateway treats it as an ordinary
   /// download.
-  static RemoteObject part(Dispatch nodes, Api api, ObjectRef version, ByteRange range) {
+  static RemoteObject part(
+      NodeDispatcher nodes, ApiClient api, ObjectRef version, ByteRange range) {
     return new RemoteObject(
         nodes, api, api.download(partCall(version, range), !nodes.failsOver()), version, range);
   }
 
-  private RemoteObject(Dispatch nodes, Api api, Api.Reply reply, ObjectRef ref, ByteRange range) {
+  private RemoteObject(
+      NodeDispatcher nodes, ApiClient api, ApiClient.Reply reply, ObjectRef ref, ByteRange range) {
     this.nodes = nodes;
     this.api = api;
     this.reply = reply;
     boolean understood = false;
     try {
-      this.info = ObjectHeaders.read(ref, reply.answer().headers());
+      this.info = ObjectHeaders.read(ref, reply.response().headers());
       this.part = range.resolve(info.sizeBytes());
       understood = true;
     } finally {
@@ -64,17 +66,17 @@ final class RemoteObject implements OpenObject {
   /// Implements [Plans#open]. An older gateway ignores the request for a plan, and sends the
   /// content.
   static Plans.Opened orPlan(
-      Dispatch nodes, Api api, ObjectRef ref, ByteRange range, long leastBytes) {
+      NodeDispatcher nodes, ApiClient api, ObjectRef ref, ByteRange range, long leastBytes) {
     Call call = call(ref, range);
     if (call.method().equals("GET")) {
       call = call.with(ApiNames.PLAN_FROM_BYTES, Long.toString(Math.min(leastBytes, MAX_BYTES)));
     }
-    Api.Reply reply = api.download(call, false);
-    if (!ApiNames.JSON.equals(reply.answer().headers().get("content-type"))) {
+    ApiClient.Reply reply = api.download(call, false);
+    if (!ApiNames.JSON.equals(reply.response().headers().get("content-type"))) {
       return new Plans.Opened.Relayed(new RemoteObject(nodes, api, reply, ref, range));
     }
     try (reply) {
-      return new Plans.Opened.Planned(PlanJson.readPlan(Api.readJson(reply.answer())));
+      return new Plans.Opened.Planned(PlanJson.readPlan(ApiClient.readJson(reply.response())));
     } catch (IOException e) {
       throw api.broken(e);
     }
@@ -115,8 +117,8 @@ final class RemoteObject implements OpenObject {
       if (reply.waits()) {
         reply.name(file(sink));
       }
-      if (ApiNames.LINES.equals(reply.answer().headers().get("content-type"))) {
-        follow((FileSink) sink, new TransferLines(reply.answer().body()));
+      if (ApiNames.LINES.equals(reply.response().headers().get("content-type"))) {
+        follow((FileSink) sink, new TransferLines(reply.response().body()));
         return;
       }
     } catch (IOException e) {
@@ -125,13 +127,13 @@ final class RemoteObject implements OpenObject {
     long end = part.offset() + part.length();
     new Download(nodes, sink, BLOCK_BYTES)
         .run(
-            reply.answer(),
+            reply.response(),
             position ->
                 partCall(info.ref(), new ByteRange.Between(part.offset() + position, end - 1)));
   }
 
   private Optional<SharedFile> file(OutputStream sink) {
-    return sink instanceof FileSink file && part.length() >= Put.SHARED_BYTES
+    return sink instanceof FileSink file && part.length() >= RemotePut.SHARED_BYTES
         ? file.path().flatMap(SharedFile::at)
         : Optional.empty();
   }

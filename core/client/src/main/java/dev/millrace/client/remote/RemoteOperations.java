@@ -15,7 +15,7 @@ final class RemoteOperations {
   private RemoteOperations() {}
 
   static <Q extends Record, A extends Record> A call(
-      Dispatch dispatch, Operation<Q, A> operation, Q request) {
+      NodeDispatcher dispatcher, Operation<Q, A> operation, Q request) {
     Map<String, Object> fields = RecordJson.fields(request);
     Target target = Target.of(ApiNames.ROOT);
     for (String segment : operation.path().substring(1).split("/", -1)) {
@@ -29,26 +29,28 @@ final class RemoteOperations {
       fields.forEach((name, value) -> target.with(name, value.toString()));
     }
     Call call = Call.of(operation.method(), target);
-    JsonObject answer =
-        dispatch.attempt(
+    JsonObject response =
+        dispatcher.attempt(
             call::repeatable,
             api ->
                 operation.hasBody() ? post(api, call, RecordJson.bytes(fields)) : api.json(call));
-    return RecordJson.read(answer.bytes(), operation.answer());
+    return RecordJson.read(response.bytes(), operation.answer());
   }
 
   /// Reads one flag of the operation `uses`, without loading [RecordJson].
-  static boolean hasUses(Dispatch dispatch, KeyScope scope) {
+  static boolean hasUses(NodeDispatcher dispatcher, KeyScope scope) {
     Call call =
-        Call.of("GET", Api.path("uses").segment(scope.bucket().value()).with("path", scope.path()));
+        Call.of(
+            "GET",
+            ApiClient.path("uses").segment(scope.bucket().value()).with("path", scope.path()));
     // The caller may lack permission there, or the node may run release 0.2.
     return Failures.emptyOn(
             Failures.USER_ERRORS,
-            () -> dispatch.attempt(call::repeatable, api -> api.json(call)).flag("any"))
+            () -> dispatcher.attempt(call::repeatable, api -> api.json(call)).flag("any"))
         .orElse(false);
   }
 
-  private static JsonObject post(Api api, Call call, byte[] body) {
+  private static JsonObject post(ApiClient api, Call call, byte[] body) {
     return api.json(call.with("Content-Type", ApiNames.JSON), body, body.length);
   }
 }

@@ -20,9 +20,9 @@ import java.util.Set;
 
 /// `Plans` over the API.
 final class RemotePlans implements Plans {
-  private final Dispatch api;
+  private final NodeDispatcher api;
 
-  RemotePlans(Dispatch api) {
+  RemotePlans(NodeDispatcher api) {
     this.api = api;
   }
 
@@ -38,8 +38,9 @@ final class RemotePlans implements Plans {
 
   @Override
   public Plans.WritePlan write(PutRequest request) {
-    Call call = Put.call(request, plan(ObjectRef.current(request.bucket(), request.key())));
-    return PlanJson.writePlan(api.idempotent(Put.with(call, request.file()), new JsonObject()));
+    Call call = RemotePut.call(request, plan(ObjectRef.current(request.bucket(), request.key())));
+    return PlanJson.writePlan(
+        api.idempotent(RemotePut.with(call, request.file()), new JsonObject()));
   }
 
   private static Target plan(ObjectRef ref) {
@@ -68,6 +69,6 @@ final class RemotePlans implements Plans {
 
   private JsonObject step(Id128 plan, String name, JsonObject body) {
     return api.json(
-        Call.of("POST", Api.path("plans").segment(plan.toString()).segment(name)), body);
+        Call.of("POST", ApiClient.path("plans").segment(plan.toString()).segment(name)), body);
   }
 }

@@ -56,13 +56,13 @@ final class StallWatchdog {
   /// Watches the node until the connection pool is closed.
   void run() {
     try {
-      int unanswered = 0;
+      int pending = 0;
       while (!connections.closed()) {
         Waits.pause("client", PAUSE);
-        unanswered = connections.inUse() && silent() ? unanswered + 1 : 0;
-        if (unanswered >= probesBeforeBreakingOff() && !connections.movedWithin(IDLE_TIMEOUT)) {
+        pending = connections.inUse() && silent() ? pending + 1 : 0;
+        if (pending >= probesBeforeBreakingOff() && !connections.movedWithin(IDLE_TIMEOUT)) {
           connections.breakAll();
-          unanswered = 0;
+          pending = 0;
         }
       }
     } catch (MillraceException _) {

@@ -3,9 +3,9 @@
 /// and distinguishes a complete response from a truncated one.
 ///
 /// Start with `RemoteMillrace`. A class such as `RemoteFiles` turns a method call into a request. A
-/// `Dispatch` chooses the node, and `Api` sends the request and converts error responses into
-/// exceptions. With `GatewayFailover`, a failed call moves to another gateway only if it was not
-/// executed or is safe to repeat.
+/// `NodeDispatcher` chooses the node, and `ApiClient` sends the request and converts error
+/// responses into exceptions. With `GatewayFailover`, a failed call moves to another gateway only
+/// if it was not executed or is safe to repeat.
 @NullMarked
 package dev.millrace.client.remote;
 

@@ -34,7 +34,7 @@ public final class HttpConnection implements AutoCloseable {
   private final byte[] input = new byte[INPUT_BYTES];
   private int inputStart;
   private int inputEnd;
-  private boolean heard;
+  private boolean hasReceivedBytes;
   private boolean ended;
   private boolean upgraded;
 
@@ -65,7 +65,7 @@ public final class HttpConnection implements AutoCloseable {
 
   /// Sends the head of a request and, in the same packet, a body that is already complete.
   public void send(Call call, String common, byte[] body, int bodyLength) throws IOException {
-    heard = false;
+    hasReceivedBytes = false;
     movedNanos = 0;
     StringBuilder head = new StringBuilder(512);
     head.append(call.method()).append(' ').append(call.target()).append(" HTTP/1.1\r\n");
@@ -97,7 +97,7 @@ public final class HttpConnection implements AutoCloseable {
   }
 
   /// Whether the node has already sent something, or has closed the connection.
-  public boolean answerWaits() throws IOException {
+  public boolean isResponsePending() throws IOException {
     if (inputStart == inputEnd) {
       filled(transport.readArrived(input));
     }
@@ -110,12 +110,12 @@ public final class HttpConnection implements AutoCloseable {
     ended = count < 0;
     inputStart = 0;
     inputEnd = Math.max(0, count);
-    heard |= count > 0;
+    hasReceivedBytes |= count > 0;
   }
 
   /// Whether any byte has arrived since the last [#send].
-  public boolean heard() {
-    return heard;
+  public boolean hasReceivedBytes() {
+    return hasReceivedBytes;
   }
 
   /// Reads the head of the next response, which may be an interim one (1xx).
@@ -149,10 +149,10 @@ public final class HttpConnection implements AutoCloseable {
   public void offerCalls(String target, String common) throws IOException {
     var offer = Map.of("Connection", "Upgrade", "Upgrade", CallHandler.PROTOCOL);
     send(new Call("GET", target, offer), common, new byte[0], 0);
-    HttpReply answer = receive("GET");
-    upgraded = answer.status() == 101;
-    var _ = answer.body().readNBytes(INPUT_BYTES);
-    if (!answer.keepsConnection()) {
+    HttpReply response = receive("GET");
+    upgraded = response.status() == 101;
+    var _ = response.body().readNBytes(INPUT_BYTES);
+    if (!response.keepsConnection()) {
       throw new EOFException("the node closed the connection");
     }
   }
@@ -164,7 +164,7 @@ public final class HttpConnection implements AutoCloseable {
 
   /// Sends a call, and reads the status line of its response.
   public HttpReply call(String name, byte[] request) throws IOException {
-    heard = false;
+    hasReceivedBytes = false;
     byte[] head = (name + " " + request.length + "\n").getBytes(ISO_8859_1);
     transport.write(ByteBuffer.wrap(head), ByteBuffer.wrap(request));
     String line = readLine();

@@ -4,7 +4,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Url;
 import dev.millrace.http.Hosts;
-import dev.millrace.http.Proxies;
+import dev.millrace.http.TrustedProxies;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -72,7 +72,7 @@ public final class ProxyChoice {
       return !domain.isEmpty() && ("." + host).endsWith("." + domain);
     }
     try {
-      return Proxies.parse(List.of(entry)).contains(address.get());
+      return TrustedProxies.parse(List.of(entry)).contains(address.get());
     } catch (MillraceException _) {
       return false; // The entry is a name.
     }

@@ -21,7 +21,7 @@ public final class ServerCertificates {
   private static final Logger LOG = LoggerFactory.getLogger(ServerCertificates.class);
 
   private final Optional<KeyFiles> files;
-  private final OwnCertificate own;
+  private final SelfSignedCertificateStore own;
   private final Supplier<ServerKey> internal;
 
   @GuardedBy("this")
@@ -41,7 +41,7 @@ public final class ServerCertificates {
   ///   line trusts
   /// @throws MillraceException CONFIGURATION
   public ServerCertificates(
-      Optional<KeyFiles> files, OwnCertificate own, Supplier<ServerKey> internal) {
+      Optional<KeyFiles> files, SelfSignedCertificateStore own, Supplier<ServerKey> internal) {
     this.files = files;
     this.own = own;
     this.internal = internal;

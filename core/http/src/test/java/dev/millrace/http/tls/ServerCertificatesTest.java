@@ -7,8 +7,8 @@ import dev.millrace.base.Clock;
 import dev.millrace.http.HttpConfig;
 import dev.millrace.http.HttpLimits;
 import dev.millrace.http.HttpServer;
-import dev.millrace.http.Proxies;
 import dev.millrace.http.Response;
+import dev.millrace.http.TrustedProxies;
 import dev.millrace.http.client.Call;
 import dev.millrace.http.client.ConnectionPool;
 import dev.millrace.http.client.HttpConnection;
@@ -46,13 +46,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ServerCertificatesTest {
   @TempDir Path temp;
 
-  private OwnCertificate own() {
-    return new OwnCertificate(
+  private SelfSignedCertificateStore own() {
+    return new SelfSignedCertificateStore(
         temp.resolve("tls"), () -> List.of("a.example", "::1"), Clock.system());
   }
 
   private ServerCertificates certificates(Optional<KeyFiles> files) {
-    OwnCertificate own = own();
+    SelfSignedCertificateStore own = own();
     return new ServerCertificates(files, own, own::key);
   }
 
@@ -69,7 +69,7 @@ class ServerCertificatesTest {
             Optional.empty(),
             Optional.empty(),
             Optional.of(certificates::context),
-            Proxies.NONE,
+            TrustedProxies.NONE,
             HttpLimits.standard()),
         exchange ->
             exchange.respond(new Response(exchange.secure() ? 200 : 426, Map.of(), new byte[0])),

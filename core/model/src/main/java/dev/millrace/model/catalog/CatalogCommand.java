@@ -17,8 +17,8 @@ import dev.millrace.model.JobOwner;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobState;
 import dev.millrace.model.Manifest;
-import dev.millrace.model.Missing;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Provenance;
@@ -149,7 +149,7 @@ public sealed interface CatalogCommand<R>
     /// Fails with INPUT_CHANGED unless `newest` is the expected version.
     public void require(Optional<VersionId> newest) {
       if (!newest.equals(current)) {
-        throw Missing.changed(bucket, key);
+        throw NotFoundErrors.changed(bucket, key);
       }
     }
   }

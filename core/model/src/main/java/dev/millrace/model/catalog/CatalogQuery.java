@@ -170,13 +170,14 @@ public sealed interface CatalogQuery<R> {
 
   /// Lists published jobs that have the same program and arguments (the same *kin* key) and
   /// reusable parts, newest first.
-  record FindKin(Sha256 kin, Optional<JobId> before) implements CatalogQuery<Page<Kin>> {}
+  record FindReusableJobs(Sha256 kin, Optional<JobId> before)
+      implements CatalogQuery<Page<ReusableJob>> {}
 
   /// A published job whose parts can be reused.
   ///
   /// @param job the job, without its inputs
   /// @param answer the existing version that contains the output of the job's pieces
-  record Kin(Job job, StoredVersion answer, AnswerParts parts) {}
+  record ReusableJob(Job job, StoredVersion answer, AnswerParts parts) {}
 
   /// Returns the subset of up to 1,000 jobs whose records can't be deleted. A job is in use while a
   /// version that it created, or a copy of one, exists, or while another job that reused or read

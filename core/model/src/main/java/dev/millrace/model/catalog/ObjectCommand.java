@@ -99,7 +99,7 @@ public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
   /// INVALID_ARGUMENT for a lock in a bucket without object lock.
   record Amend(ObjectRef ref, Amendment amendment) implements ObjectCommand<StoredVersion> {}
 
-  /// Renames keys atomically, and records a [FormerName] for each. Implemented by `MoveRules`.
+  /// Renames keys atomically, and records a [MoveRecord] for each. Implemented by `MoveRules`.
   /// Fails with INPUT_CHANGED if a condition doesn't hold; with OBJECT_LOCKED; with
   /// INVALID_ARGUMENT if a history would move into an unversioned bucket; and with TOO_LARGE above
   /// [#VERSIONS].

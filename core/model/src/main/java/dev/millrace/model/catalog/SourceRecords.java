@@ -12,7 +12,7 @@ import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
-import dev.millrace.model.OutputMark;
+import dev.millrace.model.OutputSourceMetadata;
 import dev.millrace.model.Program;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
@@ -60,7 +60,7 @@ public final class SourceRecords {
   /// A version that a job or a copy read.
   ///
   /// @param takenBytes how many of its bytes were read
-  /// @param mark the [OutputMark#input], if the version is an output of `--each`
+  /// @param mark the [OutputSourceMetadata#input], if the version is an output of `--each`
   /// @param chunk the version's first chunk, which its copies by reference share until they are
   ///   rewritten
   public record Source(
@@ -84,7 +84,7 @@ public final class SourceRecords {
           new ContentTag(whole.sizeBytes(), whole.etag()),
           whole.sizeBytes(),
           whole.producer(),
-          OutputMark.in(whole.metadata()).map(OutputMark::input),
+          OutputSourceMetadata.in(whole.metadata()).map(OutputSourceMetadata::input),
           whole.content().firstChunk());
     }
 
@@ -94,7 +94,7 @@ public final class SourceRecords {
           new ContentTag(whole.sizeBytes(), whole.etag()),
           whole.sizeBytes(),
           whole.producer(),
-          OutputMark.in(whole.metadata()).map(OutputMark::input),
+          OutputSourceMetadata.in(whole.metadata()).map(OutputSourceMetadata::input),
           Optional.empty());
     }
 

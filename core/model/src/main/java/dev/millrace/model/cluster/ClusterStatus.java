@@ -35,7 +35,7 @@ public record ClusterStatus(
 
   /// Returns a node's status as a Raft voter, or empty if it is not a voter.
   public Optional<MasterStatus> seat(NodeId node) {
-    return masters.stream().filter(seat -> seat.master().id().node().equals(node)).findFirst();
+    return masters.stream().filter(voter -> voter.master().id().node().equals(node)).findFirst();
   }
 
   public boolean leads(NodeId node) {

@@ -32,7 +32,7 @@ public record ReductionInput(List<String> labels, List<Long> sizesBytes, List<Ta
 
   /// Whether these results are small enough to send within an order, so that the reduction need not
   /// wait for them to be committed.
-  public static boolean carries(List<TaskResult> results) {
+  public static boolean fitsInOrder(List<TaskResult> results) {
     long sizeBytes = 0;
     for (TaskResult result : results) {
       sizeBytes += result.state().length() + ENTRY_BYTES * (1 + result.counters().size());

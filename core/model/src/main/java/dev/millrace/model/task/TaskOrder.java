@@ -2,7 +2,7 @@ package dev.millrace.model.task;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.model.TaskId;
-import dev.millrace.model.WriteOrder;
+import dev.millrace.model.VersionWriteSpec;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,7 +31,7 @@ public record TaskOrder(
     long inputOffset,
     long inputBytes,
     List<InputPart> parts,
-    WriteOrder output,
+    VersionWriteSpec output,
     long mostBytes,
     boolean last,
     Optional<ReductionInput> reduction,
@@ -49,7 +49,7 @@ public record TaskOrder(
     parts = List.copyOf(parts);
   }
 
-  public TaskOrder withKeys(Bytes sealed) {
+  public TaskOrder withKeys(Bytes encrypted) {
     return new TaskOrder(
         attempt,
         job,
@@ -62,6 +62,6 @@ public record TaskOrder(
         mostBytes,
         last,
         reduction,
-        sealed);
+        encrypted);
   }
 }

@@ -13,8 +13,8 @@ import java.util.Optional;
 /// @param host the member that reads and writes data for the worker: its own node, or the gateway
 ///   for a foreign worker
 /// @param slots how many tasks can compute at once
-/// @param places how many tasks may have started without having left their slot. Tasks beyond
-///   `slots` are time-sliced with the others. A worker with 0 places gets no new tasks, but
+/// @param maxStartedTasks how many tasks may have started without having left their slot. Tasks
+///   beyond `slots` are time-sliced with the others. A worker with 0 places gets no new tasks, but
 ///   finishes those that it has
 /// @param scratchBytes the free space on the disk to which its programs write
 /// @param volunteer present if a volunteer computes the tasks
@@ -25,7 +25,7 @@ public record WorkerOffer(
     NodeId node,
     NodeId host,
     int slots,
-    int places,
+    int maxStartedTasks,
     Equipment equipment,
     long scratchBytes,
     Optional<VolunteerId> volunteer,
@@ -36,10 +36,14 @@ public record WorkerOffer(
 
   public WorkerOffer {
     Check.that(
-        slots > 0 && slots <= PLACES && places >= 0 && places <= PLACES && scratchBytes >= 0,
+        slots > 0
+            && slots <= PLACES
+            && maxStartedTasks >= 0
+            && maxStartedTasks <= PLACES
+            && scratchBytes >= 0,
         "%d slots, %d places, %d bytes of scratch",
         slots,
-        places,
+        maxStartedTasks,
         scratchBytes);
   }
 
@@ -92,12 +96,20 @@ public record WorkerOffer(
 
   public WorkerOffer hostedBy(NodeId member) {
     return new WorkerOffer(
-        node, member, slots, places, equipment, scratchBytes, volunteer, capacity, firstEpoch);
+        node,
+        member,
+        slots,
+        maxStartedTasks,
+        equipment,
+        scratchBytes,
+        volunteer,
+        capacity,
+        firstEpoch);
   }
 
   public WorkerOffer servingSince(long epoch) {
     return new WorkerOffer(
-        node, host, slots, places, equipment, scratchBytes, volunteer, capacity, epoch);
+        node, host, slots, maxStartedTasks, equipment, scratchBytes, volunteer, capacity, epoch);
   }
 
   /// Whether the worker's process has been running since the epoch of an attempt. This is always

@@ -22,25 +22,26 @@ public final class KnownOptions {
 
   private static final String NUMBER = "#";
 
-  private enum Takes {
+  private enum ValueMode {
     NOTHING,
     VALUE,
     /// The option takes a value only when it is attached to the long name.
     ATTACHED
   }
 
-  private record Known(Option option, boolean lacking, Takes takes) {}
+  private record KnownOption(Option option, boolean lacking, ValueMode valueMode) {}
 
   private final String instruction;
-  private final Map<String, Known> known = new HashMap<>();
+  private final Map<String, KnownOption> known = new HashMap<>();
 
   public KnownOptions(InstructionInfo info) {
     this.instruction = info.name();
     Map<String, Option> declared = new HashMap<>();
     for (Option option : info.options()) {
       declared.put(option.name(), option);
-      Takes takes = option.value() instanceof Value.Flag ? Takes.NOTHING : Takes.VALUE;
-      option.typed().forEach(typed -> put(typed, new Known(option, false, takes)));
+      ValueMode valueMode =
+          option.value() instanceof Value.Flag ? ValueMode.NOTHING : ValueMode.VALUE;
+      option.typed().forEach(typed -> put(typed, new KnownOption(option, false, valueMode)));
     }
     String[] halves = ToolTable.OPTIONS.getOrDefault(instruction, "").split("\\|", -1);
     for (int half = 0; half < halves.length; half++) {
@@ -53,25 +54,27 @@ public final class KnownOptions {
   }
 
   /// @param typed with its hyphens
-  private void put(String typed, Known option) {
+  private void put(String typed, KnownOption option) {
     known.put(typed.replaceFirst("^--?", ""), option);
   }
 
   /// Adds an entry of the table of tools.
   private void add(String entry, boolean lacking, Map<String, Option> declared) {
-    Takes takes =
-        entry.endsWith("=") ? Takes.VALUE : entry.endsWith("?") ? Takes.ATTACHED : Takes.NOTHING;
+    ValueMode valueMode =
+        entry.endsWith("=")
+            ? ValueMode.VALUE
+            : entry.endsWith("?") ? ValueMode.ATTACHED : ValueMode.NOTHING;
     String[] names = entry.replaceFirst("[=?]$", "").split(",", -1);
     String name = names[names.length - 1];
     Option option = declared.getOrDefault(name, Option.flag(name, ""));
     for (String typed : names) {
-      put(typed, new Known(option, lacking, takes));
+      put(typed, new KnownOption(option, lacking, valueMode));
     }
   }
 
   /// Whether an option supplies the pattern for `grep`, in which case the first argument is not the
   /// pattern.
-  public boolean givesPattern(Given given) {
+  public boolean givesPattern(GivenOption given) {
     return instruction.equals("grep") && Set.of("regexp", "file").contains(given.option().name());
   }
 
@@ -79,9 +82,9 @@ public final class KnownOptions {
   ///
   /// @param typed the form for messages: `-k`, `--key`
   /// @param lacking whether the instruction does not support the option or its value
-  public record Given(Option option, String typed, Optional<String> value, boolean lacking) {
-    Given with(String newValue, boolean newLacking) {
-      return new Given(option, typed, Optional.of(newValue), newLacking);
+  public record GivenOption(Option option, String typed, Optional<String> value, boolean lacking) {
+    GivenOption with(String newValue, boolean newLacking) {
+      return new GivenOption(option, typed, Optional.of(newValue), newLacking);
     }
   }
 
@@ -90,7 +93,7 @@ public final class KnownOptions {
     /// One or more options.
     ///
     /// @param valueFollows whether the next word is the value of the last option
-    record Options(List<Given> given, boolean valueFollows) implements Word {
+    record Options(List<GivenOption> given, boolean valueFollows) implements Word {
       public Options {
         given = List.copyOf(given);
       }
@@ -105,25 +108,26 @@ public final class KnownOptions {
     if (word.startsWith("--")) {
       return longName(word);
     }
-    Known number = known.get(NUMBER);
+    KnownOption number = known.get(NUMBER);
     if (number != null && word.matches("-\\d+")) {
-      Given given =
-          new Given(number.option(), word, Optional.of(word.substring(1)), number.lacking());
+      GivenOption given =
+          new GivenOption(number.option(), word, Optional.of(word.substring(1)), number.lacking());
       return new Word.Options(List.of(given), false);
     }
     return letters(word);
   }
 
   private Word letters(String word) {
-    List<Given> given = new ArrayList<>();
+    List<GivenOption> given = new ArrayList<>();
     for (int i = 1; i < word.length(); i++) {
       String letter = word.substring(i, i + 1);
-      Known option = known.get(letter);
+      KnownOption option = known.get(letter);
       if (option == null || letter.equals(NUMBER)) {
         return new Word.Unknown(NOT_KNOWN);
       }
-      Given one = new Given(option.option(), "-" + letter, Optional.empty(), option.lacking());
-      if (option.takes() != Takes.VALUE) {
+      GivenOption one =
+          new GivenOption(option.option(), "-" + letter, Optional.empty(), option.lacking());
+      if (option.valueMode() != ValueMode.VALUE) {
         given.add(one);
         continue;
       }
@@ -142,16 +146,16 @@ public final class KnownOptions {
       return new Word.Unknown(
           names.isEmpty() ? NOT_KNOWN : "it may be --" + String.join(" or --", names));
     }
-    Known option = Objects.requireNonNull(known.get(names.iterator().next()), "a known name");
-    Given given = new Given(option.option(), typed, Optional.empty(), option.lacking());
+    KnownOption option = Objects.requireNonNull(known.get(names.iterator().next()), "a known name");
+    GivenOption given = new GivenOption(option.option(), typed, Optional.empty(), option.lacking());
     if (equals < 0) {
-      return new Word.Options(List.of(given), option.takes() == Takes.VALUE);
+      return new Word.Options(List.of(given), option.valueMode() == ValueMode.VALUE);
     }
     String value = word.substring(equals + 1);
-    if (option.takes() == Takes.NOTHING) {
+    if (option.valueMode() == ValueMode.NOTHING) {
       return new Word.Unknown("it takes no value");
     }
-    if (option.takes() == Takes.ATTACHED && value.isEmpty()) {
+    if (option.valueMode() == ValueMode.ATTACHED && value.isEmpty()) {
       return new Word.Unknown("its value is missing");
     }
     return new Word.Options(List.of(withValue(given, value)), false);
@@ -164,7 +168,7 @@ public final class KnownOptions {
       return Set.of(begin);
     }
     Map<String, String> byOption = new HashMap<>();
-    for (Map.Entry<String, Known> entry : known.entrySet()) {
+    for (Map.Entry<String, KnownOption> entry : known.entrySet()) {
       String name = entry.getKey();
       if (name.length() > 1 && name.startsWith(begin)) {
         byOption.merge(
@@ -175,7 +179,7 @@ public final class KnownOptions {
   }
 
   /// The option with its value.
-  public Given withValue(Given given, String value) {
+  public GivenOption withValue(GivenOption given, String value) {
     return given.with(value, given.lacking() || lacks(given.option().name(), value));
   }
 

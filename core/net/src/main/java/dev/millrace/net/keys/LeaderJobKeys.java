@@ -34,13 +34,13 @@ public final class LeaderJobKeys implements JobKeys {
   private static final int MAX_INPUTS_KEPT = 2;
 
   /// The encrypted keys of a task, cached for one generation of the worker's node.
-  private record Sealed(Bytes keys, int generation, long askedNanos) {}
+  private record CachedKeys(Bytes keys, int generation, long askedNanos) {}
 
   private final ClusterView view;
   private final Peers peers;
   private final long epoch;
   private final Clock clock;
-  private final LruMap<KeyCalls.SealRequest, Sealed> kept = new LruMap<>(CACHED_KEYS);
+  private final LruMap<KeyCalls.TaskKeysRequest, CachedKeys> kept = new LruMap<>(CACHED_KEYS);
 
   public LeaderJobKeys(ClusterView view, Peers peers, long epoch, Clock clock) {
     this.view = view;
@@ -55,20 +55,20 @@ public final class LeaderJobKeys implements JobKeys {
   }
 
   @Override
-  public Bytes sealedFor(NodeId host, TaskOrder order) {
+  public Bytes encryptKeysFor(NodeId host, TaskOrder order) {
     var inputs = order.parts().stream().flatMap(part -> carried(part).stream()).toList();
-    var request = new KeyCalls.SealRequest(epoch, order.job().job(), host, inputs);
+    var request = new KeyCalls.TaskKeysRequest(epoch, order.job().job(), host, inputs);
     int generation = view.map().member(host).map(Member::generation).orElse(0);
     long now = clock.nanoTime();
-    Sealed known = kept.get(request).orElse(null);
+    CachedKeys known = kept.get(request).orElse(null);
     if (known != null
         && known.generation() == generation
         && now - known.askedNanos() < KEPT_FOR.toNanos()) {
       return known.keys();
     }
-    Bytes keys = peers.callLeader(KeyCalls.SEAL, request, KeyCalls.TIMEOUT);
+    Bytes keys = peers.callLeader(KeyCalls.TASK_KEYS, request, KeyCalls.TIMEOUT);
     if (inputs.size() <= MAX_INPUTS_KEPT) {
-      kept.put(request, new Sealed(keys, generation, now));
+      kept.put(request, new CachedKeys(keys, generation, now));
     }
     return keys;
   }
@@ -84,7 +84,9 @@ public final class LeaderJobKeys implements JobKeys {
     }
     try {
       peers.callLeader(
-          KeyCalls.VERIFY, new KeyCalls.Claim(job, result.id(), result.output()), KeyCalls.TIMEOUT);
+          KeyCalls.VERIFY,
+          new KeyCalls.OutputClaim(job, result.id(), result.output()),
+          KeyCalls.TIMEOUT);
     } catch (MillraceException e) {
       // The leader reports CHUNK_GONE instead of UNAVAILABLE, which would make its caller look for
       // another leader.

@@ -80,7 +80,7 @@ public final class ConnectionChecks implements Registration {
   private boolean isDue(Member member) {
     Long passed = passedNanos.get(member);
     return passed == null
-        || !view.hears(member.id())
+        || !view.hasRecentHeartbeat(member.id())
         || clock.nanoTime() - passed >= RECHECK.toNanos();
   }
 
@@ -96,12 +96,12 @@ public final class ConnectionChecks implements Registration {
   private static boolean takesData(Member member) {
     try (Socket large = new Socket()) {
       ask(member, large, PADDING_BYTES);
-      if (isAnswered(large)) {
+      if (getsResponse(large)) {
         return true;
       }
       try (Socket tiny = new Socket()) {
         ask(member, tiny, 1);
-        return !isAnswered(tiny) || isAnswered(large);
+        return !getsResponse(tiny) || getsResponse(large);
       }
     } catch (IOException _) {
       return false;
@@ -118,7 +118,7 @@ public final class ConnectionChecks implements Registration {
     socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
   }
 
-  private static boolean isAnswered(Socket socket) {
+  private static boolean getsResponse(Socket socket) {
     try {
       var _ = socket.getInputStream().readNBytes(PADDING_BYTES);
       return true;

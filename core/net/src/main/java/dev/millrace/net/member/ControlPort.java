@@ -8,12 +8,12 @@ import dev.millrace.base.Text;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.net.Registration;
 import dev.millrace.net.duty.Wakeup;
+import dev.millrace.net.heartbeat.HeartbeatListener;
+import dev.millrace.net.heartbeat.HeartbeatService;
 import dev.millrace.net.messenger.LocalIdentity;
-import dev.millrace.net.messenger.Members;
-import dev.millrace.net.messenger.Receiver;
+import dev.millrace.net.messenger.MemberKeys;
+import dev.millrace.net.messenger.RequestHandler;
 import dev.millrace.net.messenger.ZmqMessenger;
-import dev.millrace.net.pulse.PulseListener;
-import dev.millrace.net.pulse.Pulses;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.wire.member.ControlExchange;
 import dev.millrace.wire.member.MapVersion;
@@ -43,9 +43,9 @@ final class ControlPort implements Registration {
 
   private final Identity self;
   private final Wakeup changed = new Wakeup();
-  private final Receiver receiver;
+  private final RequestHandler handler;
   private final ZmqMessenger messenger;
-  private final Pulses pulses;
+  private final HeartbeatService heartbeats;
   private final Map<Purpose, List<Member>> wanted = new ConcurrentHashMap<>();
 
   @GuardedBy("this")
@@ -55,9 +55,9 @@ final class ControlPort implements Registration {
   ControlPort(
       MemberSettings settings,
       NodeCredentials credentials,
-      Members members,
-      Receiver receiver,
-      PulseListener listener,
+      MemberKeys memberKeys,
+      RequestHandler handler,
+      HeartbeatListener listener,
       Clock clock) {
     InetSocketAddress listen =
         new InetSocketAddress(settings.bind(), settings.addresses().controlPort());
@@ -68,16 +68,16 @@ final class ControlPort implements Registration {
               .formatted(Text.printable(settings.bind())));
     }
     this.self = credentials.identity();
-    this.receiver = receiver;
+    this.handler = handler;
     this.messenger =
         new ZmqMessenger(
             new LocalIdentity(self, credentials.keys().curveSecret(), LocalIdentity.NOT_GRANTED),
             Optional.of(listen),
-            members,
-            receiver,
+            memberKeys,
+            handler,
             clock);
     try {
-      this.pulses = new Pulses(listen.getAddress(), self.node(), listener, clock);
+      this.heartbeats = new HeartbeatService(listen.getAddress(), self.node(), listener, clock);
     } catch (RuntimeException e) {
       messenger.close();
       throw e;
@@ -88,19 +88,19 @@ final class ControlPort implements Registration {
     return messenger;
   }
 
-  Pulses pulses() {
-    return pulses;
+  HeartbeatService heartbeats() {
+    return heartbeats;
   }
 
   /// Sends a request to a member, which may be this node. Fails like [Messenger#ask].
-  <Q, A> A ask(Member member, ControlExchange<Q, A> exchange, Q request, Duration within) {
+  <Q, A> A call(Member member, ControlExchange<Q, A> exchange, Q request, Duration within) {
     Identity peer = Identity.of(self.cluster(), member);
-    return exchange.ask(
+    return exchange.call(
         request,
         message ->
             peer.equals(self)
-                ? receiver.answer(self, message, within)
-                : messenger.ask(peer, message, within));
+                ? handler.handle(self, message, within)
+                : messenger.call(peer, message, within));
   }
 
   /// Subscribes to the map versions that the leader publishes. Resolving its host name may block.
@@ -152,7 +152,7 @@ final class ControlPort implements Registration {
 
   @Override
   public void close() {
-    pulses.close();
+    heartbeats.close();
     messenger.close();
   }
 }

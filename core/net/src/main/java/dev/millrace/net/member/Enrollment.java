@@ -19,13 +19,13 @@ import dev.millrace.net.trust.CertificateAuthority;
 import dev.millrace.net.trust.Der;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.crypto.MasterKeys;
 import dev.millrace.wire.member.Certificates;
 import dev.millrace.wire.member.ClusterSecrets;
 import dev.millrace.wire.member.JoinToken;
 import dev.millrace.wire.member.NodeKeys;
 import dev.millrace.wire.member.NodeStart;
 import dev.millrace.wire.member.SignedMap;
-import dev.millrace.wire.seal.MasterKeys;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ public final class Enrollment {
         || token.filter(it -> clock.currentMillis() < it.expiresMillis()).isPresent()) {
       return token.map(it -> it.masters().getFirst().address().host());
     }
-    return new KnownMap(folder)
+    return new ClusterMapCache(folder)
         .map().with(Role.MASTER).stream()
             .filter(master -> !master.id().equals(self))
             .map(master -> master.addresses().host())
@@ -95,12 +95,13 @@ public final class Enrollment {
         new ClusterMap(
             cluster, lineage, 0, Optional.empty(), List.of(founder), masterKeys.current());
     CertificateAuthorities authorities = CertificateAuthorities.create(cluster, clock);
-    Bytes sealed = Bytes.copyOf(ClusterSecrets.sealedBy(masterKeys).write(authorities.secrets()));
+    Bytes encrypted =
+        Bytes.copyOf(ClusterSecrets.encryptedBy(masterKeys).write(authorities.secrets()));
     keep(
         settings.folder(),
         authorities
             .certifyMaster(Identity.of(cluster, founder), keys.tlsPublic())
-            .withSecrets(sealed),
+            .withSecrets(encrypted),
         authorities.sign(new SignedMap.Notice(map, 1, 0)));
   }
 
@@ -123,7 +124,7 @@ public final class Enrollment {
         notesToken = admitted.format() >= FeatureFormat.RELEASE_05;
       }
     }
-    KnownMap known = new KnownMap(folder);
+    ClusterMapCache known = new ClusterMapCache(folder);
     ClusterMap map = known.map();
     if (!map.cluster().equals(token.cluster())) {
       throw new MillraceException(
@@ -206,7 +207,7 @@ public final class Enrollment {
   /// Fetches the map from the masters listed in the token. A failure only produces a warning,
   /// because the token may be older than the map, and the node must still start.
   private static Optional<String> updateMap(
-      MemberSettings settings, JoinToken token, KnownMap known, Clock clock) {
+      MemberSettings settings, JoinToken token, ClusterMapCache known, Clock clock) {
     String unused = "join token: the master addresses in it were not used, because ";
     if (clock.currentMillis() >= token.expiresMillis()) {
       return Optional.of(

@@ -7,8 +7,8 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.messenger.LocalIdentity;
-import dev.millrace.net.messenger.Members;
-import dev.millrace.net.messenger.Receiver;
+import dev.millrace.net.messenger.MemberKeys;
+import dev.millrace.net.messenger.RequestHandler;
 import dev.millrace.net.messenger.ZmqMessenger;
 import dev.millrace.net.trust.Der;
 import dev.millrace.net.trust.Identity;
@@ -116,7 +116,8 @@ final class JoinClient implements AutoCloseable {
       UnaryOperator<Message> master = connect(masterAddress);
       try {
         return Optional.of(
-            KnownMap.fetch(List.of(), masters, digests -> SignedMap.FETCH.ask(digests, master)));
+            ClusterMapCache.fetch(
+                List.of(), masters, digests -> SignedMap.FETCH.call(digests, master)));
       } catch (MillraceException e) {
         LOG.info(
             "event=map-not-fetched master={} reason=\"{}\"", masterAddress.node(), e.getMessage());
@@ -130,7 +131,7 @@ final class JoinClient implements AutoCloseable {
     asked.put(master, masterAddress.address().resolve());
     asked.values().removeIf(InetSocketAddress::isUnresolved);
     messenger.connect(asked);
-    return message -> messenger.ask(master, message, ASK_WITHIN);
+    return message -> messenger.call(master, message, ASK_WITHIN);
   }
 
   private Admitted applyAt(UnaryOperator<Message> master, Set<Role> roles) {
@@ -144,16 +145,16 @@ final class JoinClient implements AutoCloseable {
             settings.addresses(),
             settings.firstLabels(),
             new Hello.Join(token.id(), token.secret(), roles));
-    Hello.Welcome welcome = Hello.EXCHANGE.ask(hello, master);
+    Hello.Welcome welcome = Hello.EXCHANGE.call(hello, master);
     Certificates certificates = welcome.certificates();
     try {
       return new Admitted(
           certificates,
           welcome.format(),
-          KnownMap.fetch(
+          ClusterMapCache.fetch(
               List.of(),
               Der.certificate(certificates.masters()),
-              digests -> SignedMap.FETCH.ask(digests, master)));
+              digests -> SignedMap.FETCH.call(digests, master)));
     } catch (MillraceException e) {
       // A follower rejects the fetch until its own map includes the new node.
       throw new MillraceException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()), e);
@@ -167,7 +168,7 @@ final class JoinClient implements AutoCloseable {
 
   /// The messenger's callbacks while the node is joining: it knows no members, and rejects all
   /// requests.
-  private static final class NonMember implements Members, Receiver {
+  private static final class NonMember implements MemberKeys, RequestHandler {
     @Override
     public Optional<Identity> withKey(Bytes curveKey) {
       return Optional.empty();
@@ -179,12 +180,12 @@ final class JoinClient implements AutoCloseable {
     }
 
     @Override
-    public Message answer(Identity from, Message request, Duration within) {
-      return greet(from, request);
+    public Message handle(Identity from, Message request, Duration within) {
+      return handleHello(from, request);
     }
 
     @Override
-    public Message greet(Identity claimed, Message hello) {
+    public Message handleHello(Identity claimed, Message hello) {
       throw new MillraceException(
           ErrorCode.UNAVAILABLE, "node: it is joining: try again in a moment");
     }

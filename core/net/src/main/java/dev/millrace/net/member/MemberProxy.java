@@ -18,8 +18,8 @@ import dev.millrace.net.trust.Der;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.net.trust.NodeKeySelector;
 import dev.millrace.net.trust.PeerTrust;
+import dev.millrace.wire.crypto.MasterKeys;
 import dev.millrace.wire.peer.Procedure;
-import dev.millrace.wire.seal.MasterKeys;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -58,7 +58,7 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
     }
     this.folder = folder;
     this.clock = clock;
-    this.map = new KnownMap(folder).map();
+    this.map = new ClusterMapCache(folder).map();
     this.key = new NodeKeySelector(credential(folder));
     this.self = Identity.of(key.newest().certificate()).node();
     X509Certificate root = Der.certificate(MemberFile.CERTIFICATES.read(folder).root());
@@ -84,7 +84,7 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
 
   /// Returns a `Peers` in which calls addressed to the member itself are handled in this process by
   /// `own`.
-  public Peers answering(Procedures own) {
+  public Peers withLocalHandlers(Procedures own) {
     return new NetworkPeers(
         this,
         own,
@@ -110,7 +110,7 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
         List.of(
             modified(MemberFile.MAP), modified(MemberFile.KEYS), modified(MemberFile.CERTIFICATES));
     if (!times.equals(refreshedTimes)) {
-      map = new KnownMap(folder).map();
+      map = new ClusterMapCache(folder).map();
       key.renew(credential(folder));
       refreshedTimes = times;
     }
@@ -125,7 +125,7 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
   public <Q, A> A call(NodeId node, Procedure<Q, A> procedure, Q request, Duration within) {
     Member member = map.member(node).orElseThrow();
     return procedure
-        .answer()
+        .response()
         .read(
             connections.call(member, procedure.path(), procedure.request().write(request), within));
   }

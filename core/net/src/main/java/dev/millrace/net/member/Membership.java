@@ -18,28 +18,28 @@ import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.net.duty.DutyRun;
 import dev.millrace.net.duty.Wakeup;
-import dev.millrace.net.messenger.Clients;
-import dev.millrace.net.messenger.Members;
+import dev.millrace.net.heartbeat.HeartbeatListener;
+import dev.millrace.net.heartbeat.HeartbeatService;
+import dev.millrace.net.messenger.ClientService;
+import dev.millrace.net.messenger.MemberKeys;
 import dev.millrace.net.messenger.Messenger;
-import dev.millrace.net.messenger.Receiver;
+import dev.millrace.net.messenger.RequestHandler;
 import dev.millrace.net.peer.Procedures;
-import dev.millrace.net.pulse.PulseListener;
-import dev.millrace.net.pulse.Pulses;
 import dev.millrace.net.trust.Der;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.net.trust.NodeKeySelector;
 import dev.millrace.net.trust.PeerTrust;
+import dev.millrace.wire.crypto.KeyFingerprint;
+import dev.millrace.wire.crypto.MasterKeys;
 import dev.millrace.wire.member.Hello;
 import dev.millrace.wire.member.LocalProblems;
 import dev.millrace.wire.member.NodeStart;
 import dev.millrace.wire.member.Probe;
 import dev.millrace.wire.member.Ready;
 import dev.millrace.wire.member.SignedMap;
-import dev.millrace.wire.message.Condition;
 import dev.millrace.wire.message.Heartbeat;
 import dev.millrace.wire.message.Message;
-import dev.millrace.wire.seal.KeyFingerprint;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.message.NodeLoad;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
@@ -77,9 +77,9 @@ public final class Membership implements ClusterView, AutoCloseable {
   private final Supplier<MasterKeys> masterKeys;
   private final Clock clock;
   private final NodeCredentials credentials;
-  private final KnownMap maps;
+  private final ClusterMapCache maps;
   private final Wakeup rolesChanged = new Wakeup();
-  private final Map<NodeId, Long> lastPulseNanos = new ConcurrentHashMap<>();
+  private final Map<NodeId, Long> lastHeartbeatNanos = new ConcurrentHashMap<>();
   private final CountDownLatch decided = new CountDownLatch(1);
   private final CompletableFuture<MillraceException> refusal = new CompletableFuture<>();
   private final AtomicReference<Registration> parts = new AtomicReference<>(() -> {});
@@ -93,7 +93,7 @@ public final class Membership implements ClusterView, AutoCloseable {
     this.settings = settings;
     this.masterKeys = masterKeys;
     this.clock = clock;
-    this.maps = new KnownMap(settings.folder());
+    this.maps = new ClusterMapCache(settings.folder());
     this.credentials = new NodeCredentials(settings.folder(), clock);
   }
 
@@ -123,13 +123,20 @@ public final class Membership implements ClusterView, AutoCloseable {
   /// @param refused called once, on its own thread, if the cluster permanently rejects this node
   /// @throws MillraceException CONFIGURATION if the control port can't be bound
   public void start(
-      Procedures procedures, NodeFacts facts, Consumer<MillraceException> refused, Duties duties) {
+      Procedures procedures,
+      NodeStatusSources statusSources,
+      Consumer<MillraceException> refused,
+      Duties duties) {
     Check.that(running == null, "started twice");
-    usage = facts.usage().get();
-    NodeFacts measured =
-        new NodeFacts(() -> usage, facts.equipment(), facts.busy(), facts.localProblems());
-    localProblems = facts.localProblems();
-    Incoming incoming = new Incoming(procedures, facts.busy());
+    usage = statusSources.usage().get();
+    NodeStatusSources measured =
+        new NodeStatusSources(
+            () -> usage,
+            statusSources.equipment(),
+            statusSources.busy(),
+            statusSources.localProblems());
+    localProblems = statusSources.localProblems();
+    Incoming incoming = new Incoming(procedures, statusSources.busy());
     ControlPort port = new ControlPort(settings, credentials, incoming, incoming, incoming, clock);
     SessionClient sessionClient =
         new SessionClient(settings, credentials, maps, port, measured, this::refuse, clock);
@@ -142,7 +149,7 @@ public final class Membership implements ClusterView, AutoCloseable {
             maps.onChange(this::mapChanged),
             maps.onChange(port.changed()::signal),
             maps.onChange(rolesChanged::signal),
-            duties.start(Duty.DISK_USAGE, () -> usage = facts.usage().get()),
+            duties.start(Duty.DISK_USAGE, () -> usage = statusSources.usage().get()),
             duties.start(Duty.MASTER_CERTIFICATE, this::certifyIfMaster),
             duties.start(
                 Duty.SESSIONS,
@@ -176,7 +183,7 @@ public final class Membership implements ClusterView, AutoCloseable {
 
   private void mapChanged() {
     sessionListener().endRemoved();
-    lastPulseNanos.keySet().removeIf(node -> map().member(node).isEmpty());
+    lastHeartbeatNanos.keySet().removeIf(node -> map().member(node).isEmpty());
     NodeStart start = credentials.start();
     Member own = map().member(self()).orElse(null);
     if (own == null || !start.granted()) {
@@ -234,9 +241,9 @@ public final class Membership implements ClusterView, AutoCloseable {
   }
 
   /// Whether a member's latest heartbeat arrived here on time. Only masters receive heartbeats.
-  boolean hears(NodeId node) {
-    Long last = lastPulseNanos.get(node);
-    return last != null && clock.nanoTime() - last < Pulses.PERIOD.toNanos() * 3 / 2;
+  boolean hasRecentHeartbeat(NodeId node) {
+    Long last = lastHeartbeatNanos.get(node);
+    return last != null && clock.nanoTime() - last < HeartbeatService.PERIOD.toNanos() * 3 / 2;
   }
 
   /// This node's key for TLS. Its certificate is renewed while the node runs.
@@ -245,8 +252,8 @@ public final class Membership implements ClusterView, AutoCloseable {
   }
 
   /// The session keys that decrypt the job keys which the leader has encrypted for this node.
-  public SessionSeals seals() {
-    return credentials.seals();
+  public SessionKeyRing sessionKeys() {
+    return credentials.sessionKeys();
   }
 
   /// The root certificate authority, to which all members' certificates chain.
@@ -298,8 +305,8 @@ public final class Membership implements ClusterView, AutoCloseable {
 
   /// Lets programs with client keys connect to the control port. Fails with UNAVAILABLE before
   /// [#start].
-  public void serve(Clients clients) {
-    running().port().messenger().serve(clients);
+  public void serve(ClientService clientService) {
+    running().port().messenger().serve(clientService);
   }
 
   private Running running() {
@@ -357,7 +364,7 @@ public final class Membership implements ClusterView, AutoCloseable {
   }
 
   /// Dispatches the messages that arrive on the control and heartbeat ports.
-  private final class Incoming implements Members, Receiver, PulseListener {
+  private final class Incoming implements MemberKeys, RequestHandler, HeartbeatListener {
     private final Procedures procedures;
     private final IntSupplier busy;
 
@@ -386,21 +393,21 @@ public final class Membership implements ClusterView, AutoCloseable {
     }
 
     @Override
-    public Message greet(Identity claimed, Message request) {
-      return Hello.EXCHANGE.answer(request, hello -> sessionListener().hello(claimed, hello));
+    public Message handleHello(Identity claimed, Message request) {
+      return Hello.EXCHANGE.handle(request, hello -> sessionListener().hello(claimed, hello));
     }
 
     @Override
-    public Message answer(Identity from, Message request, Duration within) {
+    public Message handle(Identity from, Message request, Duration within) {
       return switch (request.type()) {
-        case HELLO -> greet(from, request);
+        case HELLO -> handleHello(from, request);
         case INTRODUCE ->
-            Hello.INTRODUCE.answer(request, other -> sessionListener().introduced(from, other));
+            Hello.INTRODUCE.handle(request, other -> sessionListener().introduced(from, other));
         case READY ->
-            Ready.EXCHANGE.answer(request, ready -> sessionListener().ready(from.node(), ready));
-        case PROBE -> Probe.EXCHANGE.answer(request, probe -> report(from.node(), probe));
-        case MAP -> SignedMap.FETCH.answer(request, maps.signed()::without);
-        case CALL, WORKER_REQUEST -> procedures.answer(from.node(), request);
+            Ready.EXCHANGE.handle(request, ready -> sessionListener().ready(from.node(), ready));
+        case PROBE -> Probe.EXCHANGE.handle(request, probe -> report(from.node(), probe));
+        case MAP -> SignedMap.FETCH.handle(request, maps.signed()::without);
+        case CALL, WORKER_REQUEST -> procedures.handle(from.node(), request);
         default ->
             throw new MillraceException(
                 ErrorCode.UNSUPPORTED,
@@ -427,14 +434,14 @@ public final class Membership implements ClusterView, AutoCloseable {
     }
 
     @Override
-    public Condition condition() {
-      return new Condition(usage.freeBytes(), map().epoch(), busy.getAsInt(), 0);
+    public NodeLoad load() {
+      return new NodeLoad(usage.freeBytes(), map().epoch(), busy.getAsInt(), 0);
     }
 
     @Override
-    public void pulsed(NodeId node, Heartbeat.Pulse pulse) {
-      lastPulseNanos.put(node, clock.nanoTime());
-      sessionListener().registrar().ifPresent(leader -> leader.pulsed(node, pulse));
+    public void onHeartbeat(NodeId node, Heartbeat.Ping ping) {
+      lastHeartbeatNanos.put(node, clock.nanoTime());
+      sessionListener().registrar().ifPresent(leader -> leader.onHeartbeat(node, ping));
     }
 
     @Override

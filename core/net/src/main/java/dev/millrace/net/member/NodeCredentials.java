@@ -10,12 +10,12 @@ import dev.millrace.net.trust.Der;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.net.trust.NodeKeySelector;
 import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.crypto.MasterKeys;
 import dev.millrace.wire.member.Certificates;
 import dev.millrace.wire.member.ClusterSecrets;
 import dev.millrace.wire.member.Hello;
 import dev.millrace.wire.member.NodeKeys;
 import dev.millrace.wire.member.NodeStart;
-import dev.millrace.wire.seal.MasterKeys;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -34,7 +34,7 @@ final class NodeCredentials {
   private final NodeKeys keys;
   private final NodeKeySelector ownKey;
   private final Identity identity;
-  private final SessionSeals seals = new SessionSeals();
+  private final SessionKeyRing sessionKeys = new SessionKeyRing();
 
   // Written under this object's lock, together with their files.
   private volatile Certificates certificates;
@@ -66,8 +66,8 @@ final class NodeCredentials {
     return keys;
   }
 
-  SessionSeals seals() {
-    return seals;
+  SessionKeyRing sessionKeys() {
+    return sessionKeys;
   }
 
   NodeKeySelector ownKey() {
@@ -137,7 +137,7 @@ final class NodeCredentials {
   synchronized void certifyAsMaster(MasterKeys masterKeys) {
     CertificateAuthorities opened =
         new CertificateAuthorities(
-            ClusterSecrets.sealedBy(masterKeys).read(certificates.secrets().toArray()), clock);
+            ClusterSecrets.encryptedBy(masterKeys).read(certificates.secrets().toArray()), clock);
     renew(opened.certifyMaster(identity, keys.tlsPublic()));
     authorities = opened;
   }

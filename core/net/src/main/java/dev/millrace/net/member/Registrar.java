@@ -31,5 +31,5 @@ public interface Registrar {
   void opened(NodeId node, Ready ready);
 
   /// Called when a node's heartbeat arrives. Does not block.
-  void pulsed(NodeId node, Heartbeat.Pulse pulse);
+  void onHeartbeat(NodeId node, Heartbeat.Ping ping);
 }

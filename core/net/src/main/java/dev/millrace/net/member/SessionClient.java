@@ -13,6 +13,8 @@ import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Registration;
 import dev.millrace.net.duty.DutyRun;
 import dev.millrace.net.trust.Der;
+import dev.millrace.wire.crypto.HeartbeatSessionKey;
+import dev.millrace.wire.crypto.SessionCipher;
 import dev.millrace.wire.member.Hello;
 import dev.millrace.wire.member.MapVersion;
 import dev.millrace.wire.member.NodeStart;
@@ -21,8 +23,6 @@ import dev.millrace.wire.member.Ready;
 import dev.millrace.wire.member.SignedMap;
 import dev.millrace.wire.message.Call;
 import dev.millrace.wire.message.Heartbeat;
-import dev.millrace.wire.seal.PulseKey;
-import dev.millrace.wire.seal.SessionSeal;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -71,9 +71,9 @@ final class SessionClient implements Registration {
 
   private final MemberSettings settings;
   private final NodeCredentials credentials;
-  private final KnownMap maps;
+  private final ClusterMapCache maps;
   private final ControlPort port;
-  private final NodeFacts facts;
+  private final NodeStatusSources statusSources;
   private final Consumer<MillraceException> refused;
   private final Clock clock;
   private final PerNodeExecutor handshakes = new PerNodeExecutor("session");
@@ -97,16 +97,16 @@ final class SessionClient implements Registration {
   SessionClient(
       MemberSettings settings,
       NodeCredentials credentials,
-      KnownMap maps,
+      ClusterMapCache maps,
       ControlPort port,
-      NodeFacts facts,
+      NodeStatusSources statusSources,
       Consumer<MillraceException> refused,
       Clock clock) {
     this.settings = settings;
     this.credentials = credentials;
     this.maps = maps;
     this.port = port;
-    this.facts = facts;
+    this.statusSources = statusSources;
     this.refused = refused;
     this.clock = clock.paced();
     this.lastProbeNanos = this.clock.nanoTime();
@@ -144,14 +144,14 @@ final class SessionClient implements Registration {
     Session session = sessions.get(master.id());
     return session != null
         && session.generation() >= master.generation()
-        && session.equipment().equals(facts.equipment().get())
+        && session.equipment().equals(statusSources.equipment().get())
         && clock.nanoTime() - session.openedNanos() < SESSION_LIFETIME_NANOS;
   }
 
   private void leave(NodeId master) {
     lastEchoNanos.remove(master);
     sessions.remove(master);
-    port.pulses().stopSending(master);
+    port.heartbeats().stopSending(master);
   }
 
   @GuardedBy("this")
@@ -160,7 +160,7 @@ final class SessionClient implements Registration {
       sessions.clear();
     }
     // A leader before release 0.6 sends no key id, so a failed task is the only sign of a mismatch.
-    if (credentials.seals().takeFailure()) {
+    if (credentials.sessionKeys().takeFailure()) {
       map.leader().ifPresent(leader -> renewIf(leader, _ -> true));
     }
     List<Member> masters = map.with(Role.MASTER);
@@ -193,24 +193,25 @@ final class SessionClient implements Registration {
       return;
     }
     Bytes salt = Entropy.secret();
-    SecretKey key = PulseKey.derive(welcome.secret(), salt, settings.node(), welcome.generation());
+    SecretKey key =
+        HeartbeatSessionKey.derive(welcome.secret(), salt, settings.node(), welcome.generation());
     credentials
-        .seals()
-        .add(master.id(), new SessionSeal(key)); // The master uses the key before it responds.
+        .sessionKeys()
+        .add(master.id(), new SessionCipher(key)); // The master uses the key before it responds.
     Ready ready =
         new Ready(
             salt,
-            port.pulses().port(),
+            port.heartbeats().port(),
             ProcessHandle.current().pid(),
             settings.version(),
             settings.format(),
-            facts.usage().get(),
-            facts.equipment().get(),
-            PulseKey.id(key));
-    Ready.Open open = port.ask(master, Ready.EXCHANGE, ready, ASK_WITHIN);
+            statusSources.usage().get(),
+            statusSources.equipment().get(),
+            HeartbeatSessionKey.id(key));
+    Ready.Open open = port.call(master, Ready.EXCHANGE, ready, ASK_WITHIN);
     // The master's own start may have changed its address in the map meanwhile.
     String host = maps.map().member(master.id()).orElse(master).addresses().host();
-    port.pulses().sendTo(master.id(), new InetSocketAddress(host, open.udpPort()), key);
+    port.heartbeats().sendTo(master.id(), new InetSocketAddress(host, open.udpPort()), key);
     sessions.put(
         master.id(),
         new Session(open.generation(), clock.nanoTime(), ready.equipment(), ready.keyId()));
@@ -232,7 +233,7 @@ final class SessionClient implements Registration {
             settings.labels(),
             new Hello.Rejoin(start, maps.map().lineage()));
     try {
-      return port.ask(master, Hello.EXCHANGE, hello, ASK_WITHIN);
+      return port.call(master, Hello.EXCHANGE, hello, ASK_WITHIN);
     } catch (MillraceException e) {
       // If another master has granted this start in the meantime, this master mistook the HELLO for
       // a second start, and the rejection doesn't count.
@@ -252,7 +253,7 @@ final class SessionClient implements Registration {
         sessions.remove(sender.id());
         port.changed().signal();
       }
-      renewIf(sender.id(), session -> PulseKey.differs(session.keyId(), probe.keyId()));
+      renewIf(sender.id(), session -> HeartbeatSessionKey.differs(session.keyId(), probe.keyId()));
       subscribeIfSilent(sender, probe.publisherPort());
     }
   }
@@ -304,10 +305,10 @@ final class SessionClient implements Registration {
         from.id(),
         () ->
             maps.offer(
-                KnownMap.fetch(
+                ClusterMapCache.fetch(
                     maps.signed().entries(),
                     masters,
-                    digests -> port.ask(from, SignedMap.FETCH, digests, ASK_WITHIN))));
+                    digests -> port.call(from, SignedMap.FETCH, digests, ASK_WITHIN))));
   }
 
   @Override

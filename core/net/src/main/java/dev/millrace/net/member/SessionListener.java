@@ -11,6 +11,8 @@ import dev.millrace.model.cluster.Partitions;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Registration;
 import dev.millrace.net.trust.Identity;
+import dev.millrace.wire.crypto.HeartbeatSessionKey;
+import dev.millrace.wire.crypto.SessionCipher;
 import dev.millrace.wire.member.Certificates;
 import dev.millrace.wire.member.Hello;
 import dev.millrace.wire.member.MapVersion;
@@ -18,8 +20,6 @@ import dev.millrace.wire.member.NodeStart;
 import dev.millrace.wire.member.Probe;
 import dev.millrace.wire.member.Ready;
 import dev.millrace.wire.member.SignedMap;
-import dev.millrace.wire.seal.PulseKey;
-import dev.millrace.wire.seal.SessionSeal;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -38,17 +38,18 @@ public final class SessionListener {
   /// The state of a session between WELCOME and READY.
   private record Handshake(int generation, String host, Bytes secret) {}
 
-  private record Session(int generation, Ready ready, SessionSeal seal, Bytes keyId) {}
+  private record Session(int generation, Ready ready, SessionCipher cipher, Bytes keyId) {}
 
   private final NodeCredentials credentials;
-  private final KnownMap maps;
+  private final ClusterMapCache maps;
   private final ControlPort port;
   private final Clock clock;
   private final Map<NodeId, Handshake> handshakes = new ConcurrentHashMap<>();
   private final Map<NodeId, Session> sessions = new ConcurrentHashMap<>();
   private final AtomicReference<@Nullable Registrar> registrar = new AtomicReference<>();
 
-  SessionListener(NodeCredentials credentials, KnownMap maps, ControlPort port, Clock clock) {
+  SessionListener(
+      NodeCredentials credentials, ClusterMapCache maps, ControlPort port, Clock clock) {
     this.credentials = credentials;
     this.maps = maps;
     this.port = port;
@@ -61,7 +62,7 @@ public final class SessionListener {
 
     return () -> {
       if (registrar.compareAndSet(leader, null)) {
-        summon(List.of());
+        keepConnectedTo(List.of());
         port.messenger().stopPublishing();
       }
     };
@@ -99,8 +100,8 @@ public final class SessionListener {
   }
 
   /// The cipher that encrypts job keys for a node's current process, if the node has a session.
-  public Optional<SessionSeal> seal(NodeId node) {
-    return maps.map().member(node).flatMap(this::current).map(Session::seal);
+  public Optional<SessionCipher> cipher(NodeId node) {
+    return maps.map().member(node).flatMap(this::current).map(Session::cipher);
   }
 
   private Optional<Session> current(Member member) {
@@ -112,13 +113,13 @@ public final class SessionListener {
   public synchronized void end(NodeId node) {
     handshakes.remove(node);
     sessions.remove(node);
-    port.pulses().stopListening(node);
+    port.heartbeats().stopListening(node);
   }
 
   /// Requests a member's status. Fails like [Messenger#ask].
   public Probe.Report probe(Member member, MapVersion map, Partitions partitions, Duration within) {
     Optional<Session> session = current(member);
-    return port.ask(
+    return port.call(
         member,
         Probe.EXCHANGE,
         new Probe(
@@ -132,7 +133,7 @@ public final class SessionListener {
   }
 
   /// Keeps connections to these members, which may not know where this master is.
-  public void summon(List<Member> members) {
+  public void keepConnectedTo(List<Member> members) {
     port.want(ControlPort.Purpose.SUMMONS, members);
   }
 
@@ -156,7 +157,7 @@ public final class SessionListener {
         // Forward the request, because the token doesn't list a leader that joined after it was
         // issued.
         Member other = map.leader().flatMap(map::member).orElseThrow(this::notLeader);
-        yield port.ask(
+        yield port.call(
             other,
             Hello.INTRODUCE,
             new Hello.Introduction(from.node(), from.curveKey(), hello),
@@ -221,19 +222,21 @@ public final class SessionListener {
           "node " + node.brief() + ": READY without a WELCOME: say HELLO first");
     }
     InetSocketAddress address = new InetSocketAddress(handshake.host(), ready.udpPort());
-    SecretKey key = PulseKey.derive(handshake.secret(), ready.salt(), node, handshake.generation());
-    Bytes keyId = PulseKey.id(key);
+    SecretKey key =
+        HeartbeatSessionKey.derive(handshake.secret(), ready.salt(), node, handshake.generation());
+    Bytes keyId = HeartbeatSessionKey.id(key);
     synchronized (this) {
-      if (PulseKey.differs(keyId, ready.keyId()) || !handshakes.remove(node, handshake)) {
+      if (HeartbeatSessionKey.differs(keyId, ready.keyId())
+          || !handshakes.remove(node, handshake)) {
         throw new MillraceException(
             ErrorCode.NO_SUCH_SESSION,
             "node " + node.brief() + ": READY belongs to an earlier WELCOME: send HELLO again");
       }
-      port.pulses().listenTo(node, address, key);
-      sessions.put(node, new Session(handshake.generation(), ready, new SessionSeal(key), keyId));
+      port.heartbeats().listenTo(node, address, key);
+      sessions.put(node, new Session(handshake.generation(), ready, new SessionCipher(key), keyId));
     }
     registrar().ifPresent(leader -> leader.opened(node, ready));
-    return new Ready.Open(port.pulses().port(), credentials.start().generation());
+    return new Ready.Open(port.heartbeats().port(), credentials.start().generation());
   }
 
   private MillraceException notLeader() {

@@ -13,12 +13,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /// The connection of a program that authenticates with a client key. Confined to the event loop
-/// thread, except for [#ask].
+/// thread, except for [#sendRequest].
 final class ClientChannel {
   private final ClientKey key;
   private final MessageChannel channel;
   private final MessengerState state;
-  private final Clients.Handler handler;
+  private final ClientService.Handler handler;
   private final MessengerState.Sender sender;
 
   ClientChannel(
@@ -26,7 +26,7 @@ final class ClientChannel {
       ClientKey key,
       MessageChannel channel,
       MessengerState state,
-      Clients clients,
+      ClientService clientService,
       SecureRandom random) {
     this.key = key;
     this.channel = channel;
@@ -34,28 +34,28 @@ final class ClientChannel {
     // With unguessable ids, a response proves that the client has read everything sent before the
     // request.
     channel.numberRequests(() -> random.nextLong(1, Long.MAX_VALUE));
-    this.handler = clients.begin(key, this::ask);
+    this.handler = clientService.begin(key, this::sendRequest);
     this.sender =
         new MessengerState.Sender(new Identity(cluster, key.id(), key.publicKey()), false, handler);
   }
 
-  private CompletableFuture<Message> ask(Message request, Duration within) {
+  private CompletableFuture<Message> sendRequest(Message request, Duration within) {
     PendingRequest pendingRequest = new PendingRequest(request, state.now() + within.toNanos());
     boolean queued =
         state.inLoop(() -> {
-          channel.ask(pendingRequest);
+          channel.sendRequest(pendingRequest);
           endIfLost();
         });
     if (!queued) {
       pendingRequest.fail("this node: stops");
     }
-    return pendingRequest.answer();
+    return pendingRequest.response();
   }
 
   void receive(Envelope.Addressed envelope) {
     if (!envelope.sender().equals(key.id())) {
       drop(DropReason.FORGED);
-    } else if (envelope.call().isAnswer() && !channel.awaits(envelope.call().correlationId())) {
+    } else if (envelope.call().isResponse() && !channel.awaits(envelope.call().correlationId())) {
       drop(DropReason.UNASKED);
     } else if (!channel.receive(sender, allowed(envelope))) {
       handler.refused(DropReason.STALE);
@@ -64,18 +64,18 @@ final class ClientChannel {
   }
 
   private Envelope.Addressed allowed(Envelope.Addressed envelope) {
-    if (!(envelope instanceof Envelope.Whole whole)) {
+    if (!(envelope instanceof Envelope.Valid valid)) {
       drop(DropReason.UNREADABLE);
       return envelope;
     }
-    MessageType type = whole.message().type();
-    if (whole.call().isAnswer() || KeyKind.CLIENT.mayRequest(type)) {
+    MessageType type = valid.message().type();
+    if (valid.call().isResponse() || ControlPortAccess.CLIENT.mayRequest(type)) {
       return envelope;
     }
     drop(DropReason.NO_MEMBER);
     return new Envelope.Refused(
-        whole.sender(),
-        whole.call(),
+        valid.sender(),
+        valid.call(),
         new MillraceException(
             ErrorCode.ACCESS_DENIED,
             "message " + type + ": not a request for clients: see docs/design/protocol.md"));

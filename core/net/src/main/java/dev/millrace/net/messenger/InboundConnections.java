@@ -44,7 +44,7 @@ final class InboundConnections {
   private final PendingConnections pendingConnections;
   private final Publisher publisher;
   private final MessengerState state;
-  private final Members members;
+  private final MemberKeys memberKeys;
   private final ClusterId cluster;
   private final SecureRandom random;
   private final byte[] disconnectMarker = new byte[DISCONNECT_MARKER_BYTES];
@@ -54,7 +54,7 @@ final class InboundConnections {
   /// recognized by their session number.
   private final Map<Identity, MessageChannel> last = new HashMap<>();
 
-  private volatile @Nullable Clients clients;
+  private volatile @Nullable ClientService clientService;
 
   /// A connection that has sent its first message.
   private static final class Connection {
@@ -84,25 +84,27 @@ final class InboundConnections {
   InboundConnections(
       InetSocketAddress address,
       ClusterId cluster,
-      Members members,
+      MemberKeys memberKeys,
       Sockets sockets,
       MessengerState state,
       SecureRandom random) {
     this.cluster = cluster;
-    this.members = members;
+    this.memberKeys = memberKeys;
     this.state = state;
     this.random = random;
     Runnable crowdedOut = () -> state.drop(DropReason.CROWDED_OUT);
     pendingConnections = new PendingConnections(crowdedOut);
     publisher =
-        new Publisher(address.getAddress(), members, sockets, new PendingConnections(crowdedOut));
+        new Publisher(
+            address.getAddress(), memberKeys, sockets, new PendingConnections(crowdedOut));
     authenticator = new ZapAuthenticator(sockets, random, this::admits);
     random.nextBytes(disconnectMarker);
     socket = sockets.router(MAX_UNREAD);
     limiters = new ReceiveLimiters(socket, () -> state.drop(DropReason.TOO_MUCH));
     socket
         .base()
-        .setEventHook(this::hear, ZMQ.ZMQ_EVENT_ACCEPTED | ZMQ.ZMQ_EVENT_HANDSHAKE_PROTOCOL);
+        .setEventHook(
+            this::onSocketEvent, ZMQ.ZMQ_EVENT_ACCEPTED | ZMQ.ZMQ_EVENT_HANDSHAKE_PROTOCOL);
     // ZeroMQ delivers this marker message when a connection closes.
     socket.base().setSocketOpt(ZMQ.ZMQ_DISCONNECT_MSG, disconnectMarker);
     try {
@@ -116,7 +118,7 @@ final class InboundConnections {
   }
 
   /// Handles a socket event. Called on ZeroMQ's thread.
-  private void hear(ZMQ.Event event) {
+  private void onSocketEvent(ZMQ.Event event) {
     if (event.event == ZMQ.ZMQ_EVENT_ACCEPTED) {
       pendingConnections.accepted(event);
     } else {
@@ -133,35 +135,37 @@ final class InboundConnections {
   }
 
   /// Begins to serve clients. Any thread may call it.
-  void serve(Clients served) {
-    clients = served;
+  void serve(ClientService served) {
+    clientService = served;
   }
 
   private boolean admits(String domain, Bytes key) {
-    KeyKind kind = kind(key);
+    ControlPortAccess portAccess = portAccess(key);
     if (!domain.equals(Publisher.DOMAIN)) {
       ReceiveLimiter limiter = limiters.named(domain);
-      if (limiter != null && kind == KeyKind.MEMBER) {
+      if (limiter != null && portAccess == ControlPortAccess.MEMBER) {
         limiter.allow(Long.MAX_VALUE);
       }
-      return kind.mayConnect(
-          connections.values().stream().filter(connection -> kind(connection.key) == kind).count());
+      return portAccess.mayConnect(
+          connections.values().stream()
+              .filter(connection -> portAccess(connection.key) == portAccess)
+              .count());
     }
-    if (kind.maySubscribe()) {
+    if (portAccess.maySubscribe()) {
       publisher.admit(key);
     }
-    return kind.maySubscribe();
+    return portAccess.maySubscribe();
   }
 
-  private KeyKind kind(Bytes key) {
-    if (members.withKey(key).isPresent()) {
-      return KeyKind.MEMBER;
-    } else if (clients != null && clients.withKey(key).isPresent()) {
-      return KeyKind.CLIENT;
+  private ControlPortAccess portAccess(Bytes key) {
+    if (memberKeys.withKey(key).isPresent()) {
+      return ControlPortAccess.MEMBER;
+    } else if (clientService != null && clientService.withKey(key).isPresent()) {
+      return ControlPortAccess.CLIENT;
     }
-    return members.mayOthersJoin() || members.wasRemoved(key)
-        ? KeyKind.UNKNOWN_PEER
-        : KeyKind.UNWANTED;
+    return memberKeys.mayOthersJoin() || memberKeys.wasRemoved(key)
+        ? ControlPortAccess.UNKNOWN_PEER
+        : ControlPortAccess.UNWANTED;
   }
 
   boolean reaches(Identity peer) {
@@ -169,25 +173,25 @@ final class InboundConnections {
     return channel != null && !channel.hasEnded();
   }
 
-  void ask(Identity peer, PendingRequest pendingRequest) {
+  void sendRequest(Identity peer, PendingRequest pendingRequest) {
     MessageChannel channel = last.get(peer);
     if (channel == null || channel.hasEnded() || !isMember(peer)) {
       pendingRequest.fail("node " + peer.node() + ": not connected");
     } else {
-      channel.ask(pendingRequest);
+      channel.sendRequest(pendingRequest);
       endIfLost(channel);
     }
   }
 
   private boolean isMember(Identity peer) {
-    return members.withKey(peer.curveKey()).equals(Optional.of(peer));
+    return memberKeys.withKey(peer.curveKey()).equals(Optional.of(peer));
   }
 
   /// Processes up to `limit` received messages.
   ///
   /// @return false if more may be waiting
   boolean receive(int limit) {
-    authenticator.answerAll();
+    authenticator.respondToAll();
     for (int i = 0; i < limit; i++) {
       List<Msg> frames = Sockets.receive(socket);
       if (frames == null) {
@@ -210,7 +214,7 @@ final class InboundConnections {
     }
     ReceiveLimiter limiter = limiters.named(authenticator.domain(frames.getFirst()));
     if (limiter != null) {
-      limiter.taken(frames);
+      limiter.release(frames);
     }
     if (MessageCodec.read(frames.stream().map(Msg::data).toList())
         instanceof Envelope.Addressed envelope) {
@@ -219,7 +223,7 @@ final class InboundConnections {
       state.drop(DropReason.UNREADABLE);
     }
     Connection connection = connections.get(route);
-    if (limiter != null && members.withKey(key).isPresent()) {
+    if (limiter != null && memberKeys.withKey(key).isPresent()) {
       limiter.allow(Long.MAX_VALUE); // The peer may have just joined over this connection.
     } else if (limiter != null && connection != null && connection.client != null) {
       limiter.allow(ReceiveLimiter.CLIENT_BYTES);
@@ -237,7 +241,7 @@ final class InboundConnections {
           new Connection(
               key,
               domain,
-              pendingConnections.take(frame.getMetadata().get(Metadata.PEER_ADDRESS)),
+              pendingConnections.remove(frame.getMetadata().get(Metadata.PEER_ADDRESS)),
               new MessageChannel(envelope.call().session(), frameSender(route), state));
       connections.put(route, connection);
     }
@@ -260,7 +264,7 @@ final class InboundConnections {
       end(connection.channel, "its session begins");
       connection.channel = new MessageChannel(envelope.call().session(), frameSender(route), state);
     }
-    Optional<Identity> member = members.withKey(connection.key);
+    Optional<Identity> member = memberKeys.withKey(connection.key);
     if (member.isEmpty()) {
       receiveUnknownPeer(route, connection, envelope);
     } else if (!member.get().node().equals(envelope.sender())) {
@@ -279,11 +283,11 @@ final class InboundConnections {
 
   /// @return false if the connection doesn't belong to a client
   private boolean receiveClient(Connection connection, Envelope.Addressed envelope) {
-    if (connection.client == null && clients != null) {
-      ClientKey key = clients.withKey(connection.key).orElse(null);
+    if (connection.client == null && clientService != null) {
+      ClientKey key = clientService.withKey(connection.key).orElse(null);
       if (key == null) {
         return false;
-      } else if (!KeyKind.CLIENT.mayConnect(servedClients())) {
+      } else if (!ControlPortAccess.CLIENT.mayConnect(servedClients())) {
         // The handshake can't count connections that have not sent anything yet.
         refuse(
             connection,
@@ -293,7 +297,7 @@ final class InboundConnections {
         return true;
       }
       connection.client =
-          new ClientChannel(cluster, key, connection.channel, state, clients, random);
+          new ClientChannel(cluster, key, connection.channel, state, clientService, random);
     }
     if (connection.client != null) {
       connection.client.receive(envelope);
@@ -303,7 +307,8 @@ final class InboundConnections {
 
   private long servedClients() {
     return connections.values().stream()
-        .filter(connection -> connection.client != null && kind(connection.key) == KeyKind.CLIENT)
+        .filter(connection ->
+            connection.client != null && portAccess(connection.key) == ControlPortAccess.CLIENT)
         .count();
   }
 
@@ -315,8 +320,8 @@ final class InboundConnections {
 
   /// Rejects all messages except those that a process needs to get its start granted.
   private static Envelope.Addressed beforeSession(Envelope.Addressed envelope) {
-    if (envelope instanceof Envelope.Whole whole
-        && !BEFORE_SESSION.contains(whole.message().type())) {
+    if (envelope instanceof Envelope.Valid valid
+        && !BEFORE_SESSION.contains(valid.message().type())) {
       return new Envelope.Refused(
           envelope.sender(),
           envelope.call(),
@@ -342,8 +347,8 @@ final class InboundConnections {
       end(connection.channel, "it was removed");
       connection.channel.moveTo(frameSender(route));
     }
-    if (envelope instanceof Envelope.Whole whole
-        && KeyKind.UNKNOWN_PEER.mayRequest(whole.message().type())) {
+    if (envelope instanceof Envelope.Valid valid
+        && ControlPortAccess.UNKNOWN_PEER.mayRequest(valid.message().type())) {
       receive(connection.channel, claimed(connection, envelope), envelope);
     } else {
       refuse(

@@ -34,7 +34,7 @@ final class MessageChannel {
 
   private final long session;
   private final MessengerState state;
-  private final Map<Long, PendingRequest> unanswered = new HashMap<>();
+  private final Map<Long, PendingRequest> pending = new HashMap<>();
   private final Queue<PendingRequest> waiting = new ArrayDeque<>();
   private FrameSender frameSender;
   private boolean ended;
@@ -65,11 +65,11 @@ final class MessageChannel {
   }
 
   boolean awaits(long requestId) {
-    return unanswered.containsKey(requestId);
+    return pending.containsKey(requestId);
   }
 
   /// Queues a request. It is sent once a message has arrived from the peer and credit is available.
-  void ask(PendingRequest pendingRequest) {
+  void sendRequest(PendingRequest pendingRequest) {
     if (waiting.size() == MAX_WAITING) {
       pendingRequest.fail(
           new MillraceException(
@@ -82,13 +82,13 @@ final class MessageChannel {
   }
 
   private void sendWaiting() {
-    while (heard && !ended && unanswered.size() < Messenger.CREDIT && !waiting.isEmpty()) {
+    while (heard && !ended && pending.size() < Messenger.CREDIT && !waiting.isEmpty()) {
       PendingRequest pendingRequest = waiting.remove();
       long remaining = pendingRequest.remainingMillis(state.now());
       if (remaining > 0) {
         pendingRequest.markSent();
         long id = requestIds.getAsLong();
-        unanswered.put(id, pendingRequest);
+        pending.put(id, pendingRequest);
         send(id, 0, (int) Math.min(remaining, Integer.MAX_VALUE), pendingRequest.message());
       }
     }
@@ -100,13 +100,13 @@ final class MessageChannel {
   }
 
   /// Sends the response to a request that was being handled, which frees its credit.
-  void answer(Call request, Message answer) {
+  void respond(Call request, Message response) {
     inWork--;
-    reply(request, answer);
+    reply(request, response);
   }
 
-  private void reply(Call request, Message answer) {
-    send(0, request.requestId(), 0, answer);
+  private void reply(Call request, Message response) {
+    send(0, request.requestId(), 0, response);
   }
 
   private void send(long requestId, long correlationId, int remainingMillis, Message message) {
@@ -130,8 +130,8 @@ final class MessageChannel {
     }
     lastReceived = call.sequence();
     heard = true;
-    if (call.isAnswer()) {
-      receiveAnswer(envelope);
+    if (call.isResponse()) {
+      receiveResponse(envelope);
     } else {
       receiveRequest(from, envelope);
     }
@@ -139,26 +139,26 @@ final class MessageChannel {
     return !ended;
   }
 
-  private void receiveAnswer(Envelope.Addressed envelope) {
-    PendingRequest pendingRequest = unanswered.remove(envelope.call().correlationId());
+  private void receiveResponse(Envelope.Addressed envelope) {
+    PendingRequest pendingRequest = pending.remove(envelope.call().correlationId());
     if (pendingRequest == null) {
       return;
     }
     switch (envelope) {
-      case Envelope.Whole whole -> pendingRequest.answered(whole.message());
+      case Envelope.Valid valid -> pendingRequest.responded(valid.message());
       case Envelope.Refused refused -> pendingRequest.fail(refused.reason());
     }
   }
 
   private void receiveRequest(MessengerState.Sender from, Envelope.Addressed envelope) {
     switch (envelope) {
-      case Envelope.Whole(_, Call call, Message request) when request.type() == MessageType.ALIVE ->
+      case Envelope.Valid(_, Call call, Message request) when request.type() == MessageType.ALIVE ->
           reply(call, Message.DONE);
-      case Envelope.Whole _ when inWork == Messenger.CREDIT -> {
+      case Envelope.Valid _ when inWork == Messenger.CREDIT -> {
         state.drop(DropReason.PAST_CREDIT);
         ended = true;
       }
-      case Envelope.Whole(_, Call call, Message request) -> {
+      case Envelope.Valid(_, Call call, Message request) -> {
         inWork++;
         state.work(this, from, call, request);
       }
@@ -178,8 +178,8 @@ final class MessageChannel {
   /// @return the requests that hadn't been sent yet
   List<PendingRequest> end(String reason) {
     ended = true;
-    unanswered.values().forEach(pendingRequest -> pendingRequest.fail(reason));
-    unanswered.clear();
+    pending.values().forEach(pendingRequest -> pendingRequest.fail(reason));
+    pending.clear();
     List<PendingRequest> unsent = new ArrayList<>(waiting);
     waiting.clear();
     return unsent;

@@ -4,8 +4,8 @@ import dev.millrace.net.trust.Identity;
 import dev.millrace.wire.message.Message;
 import java.time.Duration;
 
-/// Exchanges request and response messages of up to 64 KiB between nodes. The peer's [Receiver]
-/// produces a response to every request. Thread-safe.
+/// Exchanges request and response messages of up to 64 KiB between nodes. The peer's
+/// [RequestHandler] produces a response to every request. Thread-safe.
 ///
 /// At most [#CREDIT] requests to a peer are outstanding at a time, and further requests wait.
 /// Requests may be handled in any order, and are never sent twice.
@@ -15,14 +15,15 @@ public interface Messenger extends AutoCloseable {
 
   /// Sends a request and waits for the response.
   ///
-  /// @throws dev.millrace.base.MillraceException whatever the peer's [Receiver] threw; UNAVAILABLE
-  ///   if there is no connection and nothing was sent; TIMEOUT if the request was sent but got no
-  ///   response, so it may have been executed; BUSY if too many requests are queued; INTERRUPTED
-  Message ask(Identity peer, Message request, Duration within);
+  /// @throws dev.millrace.base.MillraceException whatever the peer's [RequestHandler] threw;
+  ///   UNAVAILABLE if there is no connection and nothing was sent; TIMEOUT if the request was sent
+  ///   but got no response, so it may have been executed; BUSY if too many requests are queued;
+  ///   INTERRUPTED
+  Message call(Identity peer, Message request, Duration within);
 
   /// Sends a message without waiting for a response. The message may be lost, and failures aren't
   /// reported.
-  void tell(Identity peer, Message message);
+  void sendOneWay(Identity peer, Message message);
 
   /// Closes all connections, and fails the calls that are waiting for a response. Incoming requests
   /// that are being handled continue, but their responses are lost.

@@ -32,7 +32,7 @@ final class MessengerState {
   private static final Logger LOG = LoggerFactory.getLogger(MessengerState.class);
 
   private final NodeId self;
-  private final Receiver receiver;
+  private final RequestHandler requestHandler;
   private final Clock clock;
   private final Inbox inbox;
   private final Map<DropReason, Long> dropped = new ConcurrentHashMap<>();
@@ -53,11 +53,11 @@ final class MessengerState {
   ///
   /// @param isMember if false, only the key in `identity` is authenticated
   /// @param handler handles the peer's requests if it is a client
-  record Sender(Identity identity, boolean isMember, Clients.@Nullable Handler handler) {}
+  record Sender(Identity identity, boolean isMember, ClientService.@Nullable Handler handler) {}
 
-  MessengerState(NodeId self, Receiver receiver, Clock clock, Inbox inbox) {
+  MessengerState(NodeId self, RequestHandler handler, Clock clock, Inbox inbox) {
     this.self = self;
-    this.receiver = receiver;
+    this.requestHandler = handler;
     this.clock = clock;
     this.inbox = inbox;
   }
@@ -90,17 +90,17 @@ final class MessengerState {
   void work(MessageChannel channel, Sender from, Call call, Message request) {
     Load load = from.isMember() ? members : from.handler() != null ? clients : others;
     if (load.count == load.limit) {
-      channel.answer(call, Failure.message(busy()));
+      channel.respond(call, Failure.message(busy()));
       return;
     }
     load.count++;
     Thread.ofVirtual()
         .name("message-" + request.type())
         .start(() -> {
-          Message answer = answer(from, call, request);
+          Message response = response(from, call, request);
           inbox.put(() -> {
             load.count--;
-            channel.answer(call, answer);
+            channel.respond(call, response);
           });
         });
   }
@@ -110,14 +110,15 @@ final class MessengerState {
         ErrorCode.BUSY, "node " + self + ": it is handling too many requests: try again later");
   }
 
-  private Message answer(Sender from, Call call, Message request) {
+  private Message response(Sender from, Call call, Message request) {
     try {
       if (from.handler() != null) {
-        return from.handler().answer(request);
+        return from.handler().handle(request);
       }
       return from.isMember()
-          ? receiver.answer(from.identity(), request, Duration.ofMillis(call.remainingMillis()))
-          : receiver.greet(from.identity(), request);
+          ? requestHandler.handle(
+              from.identity(), request, Duration.ofMillis(call.remainingMillis()))
+          : requestHandler.handleHello(from.identity(), request);
     } catch (MillraceException e) {
       return Failure.message(e);
     } catch (RuntimeException | Error e) {

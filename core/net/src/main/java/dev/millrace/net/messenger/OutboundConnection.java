@@ -76,11 +76,11 @@ final class OutboundConnection {
     }
   }
 
-  void ask(PendingRequest pendingRequest) {
+  void sendRequest(PendingRequest pendingRequest) {
     if (connection == null) {
       pendingRequest.fail("node " + peer.node() + " at " + address + ": not connected");
     } else {
-      connection.channel().ask(pendingRequest);
+      connection.channel().sendRequest(pendingRequest);
     }
   }
 
@@ -122,7 +122,7 @@ final class OutboundConnection {
         new MessageChannel(sessions.getAsLong(), frames -> Sockets.send(socket, frames), state);
     connection = new Connection(socket, channel);
     channel.askAlive();
-    unsent.forEach(channel::ask);
+    unsent.forEach(channel::sendRequest);
   }
 
   private void changed(Socket socket, ZMonitor.Event event) {
@@ -130,7 +130,7 @@ final class OutboundConnection {
       return;
     }
     if (event == ZMonitor.Event.HANDSHAKE_PROTOCOL) {
-      reconnects.greeted(state.now());
+      reconnects.onGreeting(state.now());
     } else {
       lost(event.toString());
     }
@@ -187,7 +187,7 @@ final class OutboundConnection {
       if (!envelope.sender().equals(peer.node())) {
         state.drop(DropReason.FORGED);
       } else if (channel.receive(new MessengerState.Sender(peer, true, null), envelope)) {
-        heard();
+        onMessageReceived();
       } else if (channel.hasEnded()) {
         lost("it sent more than it may");
       }
@@ -196,11 +196,11 @@ final class OutboundConnection {
     }
   }
 
-  private void heard() {
+  private void onMessageReceived() {
     if (!reconnects.isOpen()) {
       isKnownLost = false;
       LOG.info("event=peer-connected node={} address={}", peer.node(), address);
     }
-    reconnects.heard(state.now());
+    reconnects.onMessageReceived(state.now());
   }
 }

@@ -52,13 +52,13 @@ final class PendingConnections {
     }
     String address = peer.getAddress().getHostAddress() + ":" + peer.getPort();
     // One port of a peer can connect to several addresses of this machine.
-    take(address).ifPresent(Connection::end);
+    remove(address).ifPresent(Connection::end);
     waiting.put(address, new Connection(peer.getAddress(), channel));
     if (waiting.size() > MAX_PENDING) {
       waiting.values().removeIf(connection -> !connection.channel().isOpen());
     }
     if (waiting.size() > MAX_PENDING) {
-      take(oldestOfBusiestHost()).ifPresent(Connection::end);
+      remove(oldestOfBusiestHost()).ifPresent(Connection::end);
       crowdedOut.run();
     }
   }
@@ -79,7 +79,7 @@ final class PendingConnections {
   }
 
   /// Removes a connection from the pending set. The caller becomes responsible for closing it.
-  synchronized Optional<Connection> take(String address) {
+  synchronized Optional<Connection> remove(String address) {
     return Optional.ofNullable(waiting.remove(address));
   }
 }

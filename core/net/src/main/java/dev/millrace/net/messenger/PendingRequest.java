@@ -15,7 +15,7 @@ import java.util.concurrent.TimeoutException;
 final class PendingRequest {
   private final Message message;
   private final long deadlineNanos;
-  private final CompletableFuture<Message> answer = new CompletableFuture<>();
+  private final CompletableFuture<Message> response = new CompletableFuture<>();
   private volatile boolean sent;
 
   PendingRequest(Message message, long deadlineNanos) {
@@ -29,35 +29,35 @@ final class PendingRequest {
 
   /// The time until the deadline, or 0 if it has passed or the caller has stopped waiting.
   long remainingMillis(long now) {
-    return answer.isDone() ? 0 : Math.max(0, (deadlineNanos - now) / 1_000_000);
+    return response.isDone() ? 0 : Math.max(0, (deadlineNanos - now) / 1_000_000);
   }
 
-  CompletableFuture<Message> answer() {
-    return answer;
+  CompletableFuture<Message> response() {
+    return response;
   }
 
   void markSent() {
     sent = true;
   }
 
-  void answered(Message message) {
+  void responded(Message message) {
     if (message.type() == MessageType.ERROR) {
-      answer.completeExceptionally(Failure.read(message));
+      response.completeExceptionally(Failure.read(message));
     } else {
-      answer.complete(message);
+      response.complete(message);
     }
   }
 
   /// Fails the request: with TIMEOUT if it was sent, and otherwise with UNAVAILABLE.
   void fail(String reason) {
-    answer.completeExceptionally(unanswered(reason));
+    response.completeExceptionally(noResponseError(reason));
   }
 
   void fail(MillraceException failure) {
-    answer.completeExceptionally(failure);
+    response.completeExceptionally(failure);
   }
 
-  private MillraceException unanswered(String reason) {
+  private MillraceException noResponseError(String reason) {
     return sent
         ? new MillraceException(
             ErrorCode.TIMEOUT,
@@ -67,13 +67,13 @@ final class PendingRequest {
 
   Message await(String peer, long nanos) {
     try {
-      return answer.get(nanos, TimeUnit.NANOSECONDS);
+      return response.get(nanos, TimeUnit.NANOSECONDS);
     } catch (TimeoutException _) {
-      MillraceException late = unanswered("node " + peer + ": took too long");
-      answer.completeExceptionally(late);
+      MillraceException late = noResponseError("node " + peer + ": took too long");
+      response.completeExceptionally(late);
       throw late;
     } catch (InterruptedException e) {
-      answer.cancel(false);
+      response.cancel(false);
       throw Waits.interrupted("node " + peer + ": interrupted", e);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof MillraceException failure) {

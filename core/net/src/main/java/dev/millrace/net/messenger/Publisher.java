@@ -17,7 +17,7 @@ final class Publisher {
   static final String DOMAIN = "subscribers";
 
   private final InetAddress address;
-  private final Members members;
+  private final MemberKeys memberKeys;
   private final Sockets sockets;
 
   /// Subscribers never send messages, so their connections stay pending. An evicted subscriber
@@ -28,9 +28,10 @@ final class Publisher {
   private @Nullable Socket socket;
   private volatile int port;
 
-  Publisher(InetAddress address, Members members, Sockets sockets, PendingConnections subscribers) {
+  Publisher(
+      InetAddress address, MemberKeys memberKeys, Sockets sockets, PendingConnections subscribers) {
     this.address = address;
-    this.members = members;
+    this.memberKeys = memberKeys;
     this.sockets = sockets;
     this.subscribers = subscribers;
   }
@@ -46,7 +47,7 @@ final class Publisher {
   }
 
   void publish(Bytes news) {
-    if (admitted.stream().anyMatch(key -> members.withKey(key).isEmpty())) {
+    if (admitted.stream().anyMatch(key -> memberKeys.withKey(key).isEmpty())) {
       close(); // ZeroMQ can't close a single connection. The remaining members subscribe again.
     }
     if (socket == null) {

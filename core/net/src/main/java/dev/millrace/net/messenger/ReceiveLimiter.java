@@ -70,7 +70,7 @@ final class ReceiveLimiter implements MsgAllocator {
   }
 
   /// Releases the bytes of a message that the event loop has consumed.
-  void taken(List<Msg> message) {
+  void release(List<Msg> message) {
     message.forEach(frame -> heldBytes.addAndGet(-(FRAME_BYTES + CURVE_BYTES + frame.size())));
   }
 }

@@ -125,14 +125,14 @@ final class ReconnectPolicy {
 
   /// Records the peer's ZeroMQ greeting. The key exchange follows, which is slow when many nodes
   /// connect at once.
-  void greeted(long now) {
+  void onGreeting(long now) {
     if (state instanceof State.Opening opening) {
       state = new State.Opening(now, opening.failures(), opening.tries(), true);
     }
   }
 
   /// Records that a message has arrived.
-  void heard(long now) {
+  void onMessageReceived(long now) {
     long asked = state instanceof State.Open open ? open.asked() : now;
     state = new State.Open(now, asked);
   }

@@ -67,7 +67,7 @@ final class ZapAuthenticator {
     return frame.getMetadata().get(secretName + DOMAIN_SUFFIX);
   }
 
-  void answerAll() {
+  void respondToAll() {
     for (List<Msg> request = Sockets.receive(socket);
         request != null;
         request = Sockets.receive(socket)) {

@@ -57,12 +57,12 @@ public final class ZmqMessenger implements Messenger {
   public ZmqMessenger(
       LocalIdentity self,
       Optional<InetSocketAddress> listen,
-      Members members,
-      Receiver receiver,
+      MemberKeys memberKeys,
+      RequestHandler handler,
       Clock clock) {
     this.clock = clock.paced();
     this.nextSession = LocalIdentity.firstSession(self.generation());
-    this.state = new MessengerState(self.identity().node(), receiver, this.clock, inbox);
+    this.state = new MessengerState(self.identity().node(), handler, this.clock, inbox);
     this.sockets = new Sockets(self, inbox.wakeupChannel());
     try {
       this.inbound =
@@ -71,7 +71,7 @@ public final class ZmqMessenger implements Messenger {
                   new InboundConnections(
                       address,
                       self.identity().cluster(),
-                      members,
+                      memberKeys,
                       sockets,
                       state,
                       new SecureRandom()))
@@ -94,8 +94,8 @@ public final class ZmqMessenger implements Messenger {
   }
 
   /// Lets programs with client keys connect from now on. Only for a process that listens.
-  public void serve(Clients clients) {
-    inbound().serve(clients);
+  public void serve(ClientService clientService) {
+    inbound().serve(clientService);
   }
 
   /// Keeps connections open to these peers, and closes the outbound connections to all others.
@@ -191,7 +191,7 @@ public final class ZmqMessenger implements Messenger {
   }
 
   @Override
-  public Message ask(Identity peer, Message request, Duration within) {
+  public Message call(Identity peer, Message request, Duration within) {
     PendingRequest pendingRequest =
         new PendingRequest(request, clock.nanoTime() + within.toNanos());
     send(peer, pendingRequest);
@@ -199,22 +199,22 @@ public final class ZmqMessenger implements Messenger {
   }
 
   @Override
-  public void tell(Identity peer, Message message) {
+  public void sendOneWay(Identity peer, Message message) {
     send(peer, new PendingRequest(message, clock.nanoTime() + TELL_WITHIN.toNanos()));
   }
 
   private void send(Identity peer, PendingRequest pendingRequest) {
-    if (!inbox.put(() -> ask(peer, pendingRequest))) {
+    if (!inbox.put(() -> call(peer, pendingRequest))) {
       pendingRequest.fail("this node: stops");
     }
   }
 
-  private void ask(Identity peer, PendingRequest pendingRequest) {
+  private void call(Identity peer, PendingRequest pendingRequest) {
     OutboundConnection outbound = outboundConnections.get(peer);
     if (outbound != null && (outbound.isOpen() || inbound == null || !inbound.reaches(peer))) {
-      outbound.ask(pendingRequest);
+      outbound.sendRequest(pendingRequest);
     } else if (inbound != null) {
-      inbound.ask(peer, pendingRequest);
+      inbound.sendRequest(peer, pendingRequest);
     } else {
       pendingRequest.fail("node " + peer.node() + ": not connected");
     }

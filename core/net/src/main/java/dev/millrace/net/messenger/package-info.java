@@ -3,8 +3,8 @@
 /// Start with `Messenger`, the request and response interface, and then read `ZmqMessenger`. A
 /// caller's request passes through the `Inbox` to the event loop, which sends it on a
 /// `MessageChannel` once credit is available. On the peer, `InboundConnections` checks the sender's
-/// key against `KeyKind`, and a virtual thread calls the `Receiver`. Only the event loop may touch
-/// a socket, and receive queues must never have a high-water mark (see `Sockets`).
+/// key against `ControlPortAccess`, and a virtual thread calls the `RequestHandler`. Only the event
+/// loop may touch a socket, and receive queues must never have a high-water mark (see `Sockets`).
 @NullMarked
 package dev.millrace.net.messenger;
 

@@ -97,7 +97,7 @@ final class CallBatches {
   /// the other calls, which may have been executed.
   private static Reply reply(byte[] request, UnaryOperator<byte[]> handler) {
     try {
-      return new Reply.Answered(handler.apply(request));
+      return new Reply.Succeeded(handler.apply(request));
     } catch (MillraceException e) {
       return new Reply.Failed(e);
     } catch (RuntimeException | Error e) {

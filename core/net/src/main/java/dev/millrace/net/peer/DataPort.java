@@ -10,8 +10,8 @@ import dev.millrace.http.HttpConfig;
 import dev.millrace.http.HttpHandler;
 import dev.millrace.http.HttpLimits;
 import dev.millrace.http.HttpServer;
-import dev.millrace.http.Proxies;
 import dev.millrace.http.Response;
+import dev.millrace.http.TrustedProxies;
 import dev.millrace.model.NodeId;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.trust.Identity;
@@ -83,7 +83,7 @@ public final class DataPort implements AutoCloseable {
                 Optional.empty(),
                 Optional.of(tls),
                 Optional.empty(),
-                Proxies.NONE,
+                TrustedProxies.NONE,
                 LIMITS),
             this::handle,
             (status, code, message) ->
@@ -130,7 +130,7 @@ public final class DataPort implements AutoCloseable {
       byte[] request = exchange.body(CallCodec.CALL_BYTES);
       exchange.respond(
           Response.of(
-              200, BYTES, procedures.answer(caller, Service.Port.DATA, procedure, request)));
+              200, BYTES, procedures.handle(caller, Service.Port.DATA, procedure, request)));
     } else if (path.equals(CALLS)
         && exchange.header("Upgrade").equals(Optional.of(CallHandler.PROTOCOL))) {
       exchange.upgradeToCalls(CallCodec.CALL_BYTES, callsOf(peer));
@@ -150,7 +150,7 @@ public final class DataPort implements AutoCloseable {
 
       @Override
       public byte[] answer(String name, byte[] request) {
-        return procedures.answer(member(peer), Service.Port.DATA, name, request);
+        return procedures.handle(member(peer), Service.Port.DATA, name, request);
       }
     };
   }

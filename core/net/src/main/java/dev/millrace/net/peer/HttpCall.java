@@ -49,7 +49,7 @@ final class HttpCall {
         try {
           return exchange(connections, idle);
         } catch (IOException e) {
-          if (!repeatable || idle.heard() || !left().isPositive()) {
+          if (!repeatable || idle.hasReceivedBytes() || !left().isPositive()) {
             throw e;
           }
           // The member may have closed the connection while it was idle.
@@ -57,12 +57,12 @@ final class HttpCall {
       }
       return exchange(connections, connect(connections));
     } catch (IOException e) {
-      throw unanswered(e);
+      throw noResponseError(e);
     } catch (MillraceException e) {
       // The pool was replaced, or the member is stopping. This thread wasn't necessarily
       // interrupted.
       if (e.code() == ErrorCode.INTERRUPTED) {
-        throw unanswered(new IOException("it is stopping or has started again", e));
+        throw noResponseError(new IOException("it is stopping or has started again", e));
       }
       throw e;
     }
@@ -97,13 +97,14 @@ final class HttpCall {
     ConnectionTimeout limit = connection.limit(left());
     try {
       sent = true;
-      HttpReply answer = connection.upgraded() ? connection.call(path, request) : post(connection);
-      byte[] body = answer.body().readNBytes(CallCodec.ANSWER_BYTES);
-      if (answer.body().read() >= 0) {
+      HttpReply response =
+          connection.upgraded() ? connection.call(path, request) : post(connection);
+      byte[] body = response.body().readNBytes(CallCodec.RESPONSE_BYTES);
+      if (response.body().read() >= 0) {
         throw new IOException("its response is too long");
       }
-      keep = answer.keepsConnection();
-      if (!answer.failed()) {
+      keep = response.keepsConnection();
+      if (!response.failed()) {
         return body;
       }
       MillraceException failure = Failure.read(body);
@@ -123,7 +124,7 @@ final class HttpCall {
     }
   }
 
-  private MillraceException unanswered(IOException cause) {
+  private MillraceException noResponseError(IOException cause) {
     String what = "node " + member.id().brief() + " at " + member.addresses().data();
     if (Thread.currentThread().isInterrupted()) {
       return new MillraceException(

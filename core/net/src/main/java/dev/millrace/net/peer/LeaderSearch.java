@@ -78,9 +78,9 @@ public final class LeaderSearch {
         }
         try {
           Duration atMost = Duration.ofNanos(Math.min(leftNanos, timeoutNanos));
-          A answer = attempt.at(master, clock.stretch(atMost));
+          A response = attempt.at(master, clock.stretch(atMost));
           found = new Found(master, map.epoch());
-          return answer;
+          return response;
         } catch (MillraceException e) {
           if (e.code() == ErrorCode.TIMEOUT) {
             inDoubt = true;

@@ -44,7 +44,7 @@ public final class NetworkPeers implements Peers {
   public <Q, A> A call(NodeId node, Procedure<Q, A> procedure, Q request, Duration within) {
     try {
       return procedure
-          .answer()
+          .response()
           .read(carry(node, procedure, procedure.request().write(request), within));
     } finally {
       ReadScope.expire(); // The other node may know of newer writes.
@@ -54,7 +54,7 @@ public final class NetworkPeers implements Peers {
   private byte[] carry(NodeId node, Procedure<?, ?> procedure, byte[] request, Duration within) {
     Service.Port port = procedure.service().port();
     if (node.equals(view.self())) {
-      return own.answer(node, port, procedure.path(), request);
+      return own.handle(node, port, procedure.path(), request);
     }
     ClusterMap map = view.map();
     Member member =
@@ -69,7 +69,7 @@ public final class NetworkPeers implements Peers {
       case CONTROL -> {
         Message call = new ControlCall(procedure.path(), Bytes.copyOf(request)).message();
         Identity peer = new Identity(map.cluster(), node, member.curveKey());
-        yield messenger.get().ask(peer, call, within).body().toArray();
+        yield messenger.get().call(peer, call, within).body().toArray();
       }
     };
   }

@@ -28,12 +28,14 @@ public final class Procedures {
     /// Handles one call.
     ///
     /// @param caller the calling node, authenticated by its key
-    A answer(NodeId caller, Q request);
+    A response(NodeId caller, Q request);
   }
 
   private record Served<Q, A>(Procedure<Q, A> procedure, Handler<Q, A> handler) {
-    byte[] answer(NodeId caller, byte[] request) {
-      return procedure.answer().write(handler.answer(caller, procedure.request().read(request)));
+    byte[] response(NodeId caller, byte[] request) {
+      return procedure
+          .response()
+          .write(handler.response(caller, procedure.request().read(request)));
     }
   }
 
@@ -67,29 +69,29 @@ public final class Procedures {
   /// @param path the procedure's [Procedure#path]
   /// @throws MillraceException whatever the handler threw; ACCESS_DENIED; NOT_LEADER or UNAVAILABLE
   ///   if this node doesn't currently serve the procedure
-  public byte[] answer(NodeId caller, Service.Port port, String path, byte[] request) {
+  public byte[] handle(NodeId caller, Service.Port port, String path, byte[] request) {
     Service service = admit(caller, port, path);
     Served<?, ?> entry = served.get(path);
     if (entry == null) {
       throw notServed(service.atLeader() ? ErrorCode.NOT_LEADER : ErrorCode.UNAVAILABLE, path);
     }
-    return entry.answer(caller, request);
+    return entry.response(caller, request);
   }
 
   /// Dispatches a [MessageType#CALL], or a message of a registered type, that arrived on the
   /// control port.
-  public Message answer(NodeId caller, Message message) {
+  public Message handle(NodeId caller, Message message) {
     if (message.type() != MessageType.CALL) {
       Received entry = received.get(message.type());
       if (entry == null) {
         throw notServed(ErrorCode.UNAVAILABLE, message.type().name());
       }
       admit(caller, entry.service());
-      return entry.handler().answer(caller, message);
+      return entry.handler().response(caller, message);
     }
     ControlCall call = ControlCall.read(message);
-    byte[] answer = answer(caller, Service.Port.CONTROL, call.path(), call.request().toArray());
-    return Message.of(MessageType.DONE, Bytes.copyOf(answer));
+    byte[] response = handle(caller, Service.Port.CONTROL, call.path(), call.request().toArray());
+    return Message.of(MessageType.DONE, Bytes.copyOf(response));
   }
 
   /// Checks that the caller may use a service.

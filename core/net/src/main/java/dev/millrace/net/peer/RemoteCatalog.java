@@ -86,14 +86,15 @@ public final class RemoteCatalog implements Catalog {
     own = master;
     return Registration.of(
         () -> own = null,
-        procedures.serve(CALL, (_, call) -> answer(master, call, _ -> {})),
-        puts.serve(procedures, call -> answer(master, call, _ -> {})),
-        procedures.serve(BALANCER_CALL, (_, call) -> answer(master, call, BalancerRights::check)));
+        procedures.serve(CALL, (_, call) -> handle(master, call, _ -> {})),
+        puts.serve(procedures, call -> handle(master, call, _ -> {})),
+        procedures.serve(
+            BALANCER_CALL, (_, call) -> handle(master, call, BalancerPermissions::check)));
   }
 
   /// Handles a remote call. A rejection by the catalog's rules is encoded in the response, whereas
   /// any other failure fails the call itself.
-  private byte[] answer(CatalogMaster master, byte[] bytes, Consumer<CallCodec.Call> rights) {
+  private byte[] handle(CatalogMaster master, byte[] bytes, Consumer<CallCodec.Call> rights) {
     ReadBarrier barrier = new ReadBarrier();
     CallCodec.Call call = CallCodec.readCall(bytes, barrier);
     try {
@@ -101,18 +102,18 @@ public final class RemoteCatalog implements Catalog {
       return switch (call) {
         case CallCodec.Call.Execution(CommandId id, CatalogCommand<?> command) ->
             execution(master, id, command);
-        case CallCodec.Call.Question(CatalogQuery<?> query) -> question(master, query, barrier);
+        case CallCodec.Call.Read(CatalogQuery<?> query) -> question(master, query, barrier);
       };
     } catch (MillraceException e) {
       if (e.code().kind() != ErrorCode.Kind.USER) {
         throw e;
       }
-      return CallCodec.answer(e, barrier);
+      return CallCodec.response(e, barrier);
     }
   }
 
   private <R> byte[] execution(CatalogMaster master, CommandId id, CatalogCommand<R> command) {
-    return CallCodec.answer(command, executeHere(master, id, command, TIMEOUT));
+    return CallCodec.response(command, executeHere(master, id, command, TIMEOUT));
   }
 
   private <R> R executeHere(
@@ -131,7 +132,7 @@ public final class RemoteCatalog implements Catalog {
 
   private static <R> byte[] question(
       CatalogMaster master, CatalogQuery<R> query, ReadBarrier barrier) {
-    return CallCodec.answer(query, master.query(query, barrier), barrier);
+    return CallCodec.response(query, master.query(query, barrier), barrier);
   }
 
   @Override
@@ -171,13 +172,13 @@ public final class RemoteCatalog implements Catalog {
           .flatMap(master -> master.queryAsFollower(query, barrier))
           .orElseGet(() -> masters.query(query, barrier));
     } finally {
-      noteAnswerFrom(barrier.point().map(ReadBarrier.Point::replica).orElse(0L));
+      noteResponseFrom(barrier.point().map(ReadBarrier.Point::replica).orElse(0L));
     }
   }
 
   /// Expires all read barriers when the responding replica changes. A result may be passed to a
   /// thread whose barrier belongs to another replica, which may lag.
-  private synchronized void noteAnswerFrom(long replica) {
+  private synchronized void noteResponseFrom(long replica) {
     if (replica != lastReplica) {
       lastReplica = replica;
       ReadScope.expireAll();
@@ -205,7 +206,7 @@ public final class RemoteCatalog implements Catalog {
             CatalogMaster here = here(master);
             return here != null
                 ? executeHere(here, id, command, within)
-                : CallCodec.readAnswer(
+                : CallCodec.readResponse(
                     command,
                     send(
                         master,
@@ -229,7 +230,7 @@ public final class RemoteCatalog implements Catalog {
               CatalogMaster here = here(master);
               return here != null
                   ? here.query(query, barrier)
-                  : CallCodec.readAnswer(
+                  : CallCodec.readResponse(
                       query, send(master, CallCodec.call(query, barrier), within, false), barrier);
             });
       } catch (MillraceException e) {

@@ -4,7 +4,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.util.List;
 import java.util.zip.CRC32C;
 
@@ -62,10 +62,10 @@ final class ChunkHttp {
   }
 
   /// The CRC32C of a body that consists of `head` followed by the chunks' encrypted frames.
-  static int crc(byte[] head, List<SealedChunk> chunks) {
+  static int crc(byte[] head, List<EncryptedChunk> chunks) {
     CRC32C crc = new CRC32C();
     crc.update(head);
-    chunks.forEach(chunk -> crc.update(chunk.buffer(), 0, chunk.sealedBytes()));
+    chunks.forEach(chunk -> crc.update(chunk.buffer(), 0, chunk.encryptedBytes()));
     return (int) crc.getValue();
   }
 }

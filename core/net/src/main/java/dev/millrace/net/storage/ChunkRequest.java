@@ -13,7 +13,7 @@ import dev.millrace.http.client.HttpReply;
 import dev.millrace.model.ChunkId;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.wire.Crc;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.access.Access.Operation;
 import dev.millrace.wire.access.Grant;
 import dev.millrace.wire.message.Failure;
@@ -43,7 +43,7 @@ final class ChunkRequest {
 
   /// Longer bodies are sent by a second thread. On a saturated link, sending blocks on the socket,
   /// and the node's progress reports must be read in the meantime.
-  private static final int SHORT_BODY_BYTES = SealedChunk.SEALED_FRAME_BYTES;
+  private static final int SHORT_BODY_BYTES = EncryptedChunk.ENCRYPTED_FRAME_BYTES;
 
   private static final byte[] NOTHING = {};
 
@@ -53,7 +53,7 @@ final class ChunkRequest {
   private final ChunkId id;
   private final String detail;
   private byte[] head = NOTHING;
-  private List<SealedChunk> chunks = List.of();
+  private List<EncryptedChunk> chunks = List.of();
   private @Nullable StreamBody stream;
   private byte[] target = NOTHING;
   private IntConsumer arrived = _ -> {};
@@ -78,7 +78,7 @@ final class ChunkRequest {
   }
 
   /// Sends `first`, followed by the chunks' encrypted frames.
-  void send(byte[] first, List<SealedChunk> then) {
+  void send(byte[] first, List<EncryptedChunk> then) {
     head = first;
     chunks = then;
     make();
@@ -114,12 +114,12 @@ final class ChunkRequest {
       } catch (IOException e) {
         late |= context.left().isZero();
         if (!again || tries == MAX_TRIES || late || Thread.currentThread().isInterrupted()) {
-          throw unanswered(e);
+          throw noResponseError(e);
         }
       } catch (MillraceException e) {
         // The node is stopping, or its connections were replaced. This thread wasn't necessarily
         // interrupted.
-        throw e.code() == ErrorCode.INTERRUPTED ? unanswered(e) : e;
+        throw e.code() == ErrorCode.INTERRUPTED ? noResponseError(e) : e;
       }
     }
   }
@@ -141,9 +141,9 @@ final class ChunkRequest {
       } else {
         writeChunks(connection);
       }
-      HttpReply answer = awaitAnswer(connection, asked, grant);
-      SignedSummary.OfResponse told = believe(answer, asked.nonce(), grant);
-      reusable = answer.keepsConnection() && (stream == null || stream.isSent());
+      HttpReply response = awaitResponse(connection, asked, grant);
+      SignedSummary.OfResponse told = verifyResponse(response, asked.nonce(), grant);
+      reusable = response.keepsConnection() && (stream == null || stream.isSent());
       return told;
     } catch (IOException e) {
       if (!sent && !again) {
@@ -176,7 +176,7 @@ final class ChunkRequest {
           case WRITE -> "PUT";
           case DELETE -> "DELETE";
         };
-    int length = head.length + chunks.stream().mapToInt(SealedChunk::sealedBytes).sum();
+    int length = head.length + chunks.stream().mapToInt(EncryptedChunk::encryptedBytes).sum();
     return new SignedSummary.OfRequest(
         method, id, detail, length, ChunkHttp.crc(head, chunks), to.nonces.nextLong());
   }
@@ -211,9 +211,9 @@ final class ChunkRequest {
 
   private void writeChunks(HttpConnection connection) {
     try {
-      for (SealedChunk chunk : chunks) {
-        for (int at = 0; at < chunk.sealedBytes(); at += SealedChunk.SEALED_FRAME_BYTES) {
-          int length = Math.min(SealedChunk.SEALED_FRAME_BYTES, chunk.sealedBytes() - at);
+      for (EncryptedChunk chunk : chunks) {
+        for (int at = 0; at < chunk.encryptedBytes(); at += EncryptedChunk.ENCRYPTED_FRAME_BYTES) {
+          int length = Math.min(EncryptedChunk.ENCRYPTED_FRAME_BYTES, chunk.encryptedBytes() - at);
           connection.sendMore(ByteBuffer.wrap(chunk.buffer(), at, length));
           context.progress().note();
         }
@@ -225,16 +225,16 @@ final class ChunkRequest {
     }
   }
 
-  private HttpReply awaitAnswer(
+  private HttpReply awaitResponse(
       HttpConnection connection, SignedSummary.OfRequest asked, Grant grant) throws IOException {
     while (true) {
-      HttpReply answer = connection.receive(asked.method());
+      HttpReply response = connection.receive(asked.method());
       again = false;
       context.progress().note();
-      if (answer.status() >= ChunkHttp.OK) {
-        return answer;
+      if (response.status() >= ChunkHttp.OK) {
+        return response;
       }
-      if (stream != null && ChunkHttp.ACCEPTED.equals(answer.headers().get(ChunkHttp.PROGRESS))) {
+      if (stream != null && ChunkHttp.ACCEPTED.equals(response.headers().get(ChunkHttp.PROGRESS))) {
         stream.begin(connection, asked, grant);
       }
     }
@@ -246,33 +246,33 @@ final class ChunkRequest {
     again = true;
   }
 
-  private SignedSummary.OfResponse believe(HttpReply answer, long nonce, Grant grant)
+  private SignedSummary.OfResponse verifyResponse(HttpReply response, long nonce, Grant grant)
       throws IOException {
-    byte[] bytes = answer.failed() ? new byte[FAILURE_BYTES] : target;
+    byte[] bytes = response.failed() ? new byte[FAILURE_BYTES] : target;
     int length = 0;
-    for (int count; (count = answer.body().read(bytes, length, bytes.length - length)) > 0; ) {
+    for (int count; (count = response.body().read(bytes, length, bytes.length - length)) > 0; ) {
       length += count;
       context.progress().note();
-      if (!answer.failed()) {
+      if (!response.failed()) {
         arrived.accept(length);
       }
     }
-    String said = answer.headers().getOrDefault(ChunkHttp.DETAIL, ChunkHttp.NO_DETAIL);
-    boolean forwarded = !answer.failed() && detail.startsWith(ChunkHttp.FORWARD);
+    String said = response.headers().getOrDefault(ChunkHttp.DETAIL, ChunkHttp.NO_DETAIL);
+    boolean forwarded = !response.failed() && detail.startsWith(ChunkHttp.FORWARD);
     SignedSummary.OfResponse told =
         new SignedSummary.OfResponse(
-            answer.status(), said, length, forwarded ? 0 : Crc.of(bytes, 0, length), nonce);
-    boolean proven = told.isProven(grant, answer.headers().getOrDefault(ChunkHttp.PROOF, ""));
-    if (!answer.failed()) {
+            response.status(), said, length, forwarded ? 0 : Crc.of(bytes, 0, length), nonce);
+    boolean proven = told.isProven(grant, response.headers().getOrDefault(ChunkHttp.PROOF, ""));
+    if (!response.failed()) {
       if (!proven) {
         throw new IOException("its response is not proven");
       }
       return told;
     }
     MillraceException failure = Failure.read(Arrays.copyOf(bytes, length));
-    if (answer.status() == ChunkHttp.UNAUTHORIZED) {
+    if (response.status() == ChunkHttp.UNAUTHORIZED) {
       refused();
-    } else if (answer.status() == ChunkHttp.UPGRADE_REQUIRED) {
+    } else if (response.status() == ChunkHttp.UPGRADE_REQUIRED) {
       again = to.changeToTls();
     } else if (proven) {
       throw failure;
@@ -280,7 +280,7 @@ final class ChunkRequest {
     throw new IOException(Text.printable(String.valueOf(failure.getMessage())));
   }
 
-  private MillraceException unanswered(Exception cause) {
+  private MillraceException noResponseError(Exception cause) {
     String what = "node " + to.node.brief() + " at " + to.address;
     if (Thread.currentThread().isInterrupted()) {
       return new MillraceException(

@@ -21,10 +21,10 @@ import dev.millrace.net.peer.Peers;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.Crc;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.access.ChunkToken;
 import dev.millrace.wire.message.Failure;
-import dev.millrace.wire.volume.RecordShape;
+import dev.millrace.wire.volume.RecordLayout;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -66,7 +66,7 @@ public final class ChunkRoutes implements HttpHandler {
   private final ChunkService chunks;
   private final ClusterView view;
   private final boolean tls;
-  private final FetchedKeys keys;
+  private final TokenKeyCache keyCache;
   private final ChunkGuard guard;
   private final DiskAdmission admission;
   private final Semaphore places = new Semaphore(MAX_REQUESTS);
@@ -93,12 +93,12 @@ public final class ChunkRoutes implements HttpHandler {
       Peers peers,
       boolean tls,
       DiskAdmission admission) {
-    this.chunks = DiskThreads.around(chunks);
+    this.chunks = DiskThreads.wrap(chunks);
     this.view = view;
     this.tls = tls;
     this.admission = admission;
-    this.keys = new FetchedKeys(view, peers);
-    this.guard = new ChunkGuard(keys, view::leaderMillis);
+    this.keyCache = new TokenKeyCache(view, peers);
+    this.guard = new ChunkGuard(keyCache, view::leaderMillis);
     this.seen =
         new ReplayFilter(
             ReplayFilter.MAX_NONCES, ReplayFilter.MAX_TOKENS, view::leaderMillis, Clock.system());
@@ -115,7 +115,7 @@ public final class ChunkRoutes implements HttpHandler {
     Request request = admit(exchange);
     ChunkToken token = request.admitted.token();
     ReplayFilter.Verdict verdict =
-        token.suits(view.generation())
+        token.matchesNodeRun(view.generation())
             ? seen.note(
                 token.untilMillis(), Grants.lifetimeOf(token.access()), request.asked.nonce())
             : ReplayFilter.Verdict.RETIRED; // Another process has seen its nonces.
@@ -146,7 +146,7 @@ public final class ChunkRoutes implements HttpHandler {
       }
       request.serve();
     } catch (MillraceException e) {
-      if (request.answered) {
+      if (request.responded) {
         throw e;
       }
       request.refuse(ErrorStatus.of(e.code()), e);
@@ -201,7 +201,7 @@ public final class ChunkRoutes implements HttpHandler {
     private final ChunkContext context;
     private final ProgressReports reports;
     private boolean bodyTaken;
-    private boolean answered;
+    private boolean responded;
 
     Request(Exchange exchange, SignedSummary.OfRequest asked, ChunkGuard.Admitted admitted) {
       this.exchange = exchange;
@@ -244,23 +244,23 @@ public final class ChunkRoutes implements HttpHandler {
     private void put() {
       Matcher detail = PLAIN.matcher(asked.detail());
       int plainBytes = detail.matches() ? Integer.parseInt(detail.group(1)) : 0;
-      int sealedBytes = SealedChunk.sealedLength(plainBytes);
-      long recoveryBytes = asked.bodyBytes() - sealedBytes;
+      int encryptedBytes = EncryptedChunk.encryptedLength(plainBytes);
+      long recoveryBytes = asked.bodyBytes() - encryptedBytes;
       if (plainBytes == 0
           || plainBytes > Limits.CHUNK_BYTES
           || recoveryBytes < 0
-          || recoveryBytes > RecordShape.MAX_RECOVERY_BYTES) {
+          || recoveryBytes > RecordLayout.MAX_RECOVERY_BYTES) {
         throw failure(
             ErrorCode.INVALID_ARGUMENT, "its lengths do not match: see docs/design/protocol.md");
       }
-      try (DiskAdmission.Permit permit = borrowForPut(SealedChunk.frameCount(plainBytes))) {
+      try (DiskAdmission.Permit permit = borrowForPut(EncryptedChunk.frameCount(plainBytes))) {
         byte[] buffer = permit.buffer;
         bodyTaken = true;
         Bytes recovery = Bytes.copyOf(reports.body().readNBytes((int) recoveryBytes));
-        int count = reports.body().readNBytes(buffer, 0, sealedBytes);
-        SealedChunk chunk =
-            new SealedChunk(asked.chunk(), plainBytes, recovery, buffer, sealedBytes);
-        if (count != sealedBytes
+        int count = reports.body().readNBytes(buffer, 0, encryptedBytes);
+        EncryptedChunk chunk =
+            new EncryptedChunk(asked.chunk(), plainBytes, recovery, buffer, encryptedBytes);
+        if (count != encryptedBytes
             || ChunkHttp.crc(chunk.recovery().toArray(), List.of(chunk)) != asked.crc()) {
           throw ChunkHttp.changed(asked.chunk());
         }
@@ -272,9 +272,11 @@ public final class ChunkRoutes implements HttpHandler {
     }
 
     private void stream(StreamDetail detail) {
-      int frames = SealedChunk.frameCount(detail.plainBytes());
+      int frames = EncryptedChunk.frameCount(detail.plainBytes());
       ChunkGuard.checkLength(
-          asked.chunk(), SealedChunk.sealedLength(detail.plainBytes()), admitted.token().access());
+          asked.chunk(),
+          EncryptedChunk.encryptedLength(detail.plainBytes()),
+          admitted.token().access());
       Optional<DiskAdmission.Permit> permit =
           detail.early()
               ? admission.admitEarly(asked.chunk().volume(), frames)
@@ -288,7 +290,7 @@ public final class ChunkRoutes implements HttpHandler {
           throw incomplete(e);
         }
       }
-      answer(ChunkHttp.OK, stored ? ChunkHttp.NO_DETAIL : ChunkHttp.DECLINED, NOTHING);
+      respond(ChunkHttp.OK, stored ? ChunkHttp.NO_DETAIL : ChunkHttp.DECLINED, NOTHING);
     }
 
     /// Forwards a chunk to the next member of a chain. The signature covers no CRC, because the
@@ -298,7 +300,7 @@ public final class ChunkRoutes implements HttpHandler {
       if (!detail.matches()) {
         throw failure(ErrorCode.INVALID_RANGE, "no such length: ask for that of the chunk");
       }
-      int length = SealedChunk.sealedLength(Integer.parseInt(detail.group(1)));
+      int length = EncryptedChunk.encryptedLength(Integer.parseInt(detail.group(1)));
       try (DiskAdmission.Permit permit = borrow(false, 1)) {
         exchange.respond(
             ChunkHttp.OK,
@@ -350,12 +352,12 @@ public final class ChunkRoutes implements HttpHandler {
               .map(local -> new ChunkId(volume, HexFormat.fromHexDigitsToLong(local)))
               .toList();
       try (DiskAdmission.Permit permit =
-          borrow(false, ChunkBatch.MAX_BYTES / SealedChunk.SEALED_FRAME_BYTES)) {
+          borrow(false, ChunkBatch.MAX_BYTES / EncryptedChunk.ENCRYPTED_FRAME_BYTES)) {
         Optional<ChunkBatch> batch = chunks.readBatch(context, ids);
-        List<SealedChunk> found = batch.map(ChunkBatch::chunks).orElse(List.of());
+        List<EncryptedChunk> found = batch.map(ChunkBatch::chunks).orElse(List.of());
         ByteBuffer body =
             ByteBuffer.wrap(permit.buffer).put(batch.map(ChunkBatch::table).orElse(NOTHING));
-        found.forEach(chunk -> body.put(chunk.buffer(), 0, chunk.sealedBytes()));
+        found.forEach(chunk -> body.put(chunk.buffer(), 0, chunk.encryptedBytes()));
         send(ChunkHttp.BATCH + found.size(), permit.buffer, body.position());
       }
     }
@@ -374,7 +376,7 @@ public final class ChunkRoutes implements HttpHandler {
             .stat(context, asked.chunk())
             .ifPresentOrElse(
                 info ->
-                    answer(
+                    respond(
                         ChunkHttp.OK,
                         ChunkHttp.PLAIN + info.plainBytes(),
                         info.recovery().toArray()),
@@ -404,14 +406,14 @@ public final class ChunkRoutes implements HttpHandler {
           throw incomplete(e);
         }
       }
-      answer(status, ChunkHttp.NO_DETAIL, Failure.message(failure).body().toArray());
+      respond(status, ChunkHttp.NO_DETAIL, Failure.message(failure).body().toArray());
     }
 
     private void done() {
-      answer(ChunkHttp.OK, ChunkHttp.NO_DETAIL, NOTHING);
+      respond(ChunkHttp.OK, ChunkHttp.NO_DETAIL, NOTHING);
     }
 
-    private void answer(int status, String detail, byte[] body) {
+    private void respond(int status, String detail, byte[] body) {
       Map<String, String> fields = new HashMap<>(prove(status, detail, body, body.length));
       if (status == ErrorStatus.of(ErrorCode.BUSY)) {
         fields.put("Retry-After", "1");
@@ -424,7 +426,7 @@ public final class ChunkRoutes implements HttpHandler {
     }
 
     private Map<String, String> prove(int status, String detail, int length, int crc) {
-      answered = true;
+      responded = true;
       SignedSummary told = new SignedSummary.OfResponse(status, detail, length, crc, asked.nonce());
       return Map.of(ChunkHttp.DETAIL, detail, ChunkHttp.PROOF, told.proof(admitted.grant()));
     }
@@ -440,6 +442,6 @@ public final class ChunkRoutes implements HttpHandler {
 
   /// Prefetches the keys that verify tokens, before requests need them.
   public void fetchKeysAhead() {
-    keys.fetchAhead();
+    keyCache.fetchAhead();
   }
 }

@@ -14,7 +14,7 @@ import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkService;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.peer.Peers;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.access.Access;
 import dev.millrace.wire.volume.VolumeCalls;
 import java.io.EOFException;
@@ -79,7 +79,7 @@ final class ChunkStreams {
       throws IOException {
     ChunkId id = asked.chunk();
     Access access = admitted.token().access();
-    int sealedBytes = SealedChunk.sealedLength(detail.plainBytes());
+    int encryptedBytes = EncryptedChunk.encryptedLength(detail.plainBytes());
     IncomingChunk incoming = new IncomingChunk(buffer);
     IntConsumer arrived =
         bytes -> {
@@ -90,12 +90,12 @@ final class ChunkStreams {
     try {
       reports.accepted();
       if (detail.source().isEmpty()) {
-        readFrames(reports.body(), buffer, sealedBytes, arrived);
+        readFrames(reports.body(), buffer, encryptedBytes, arrived);
       } else if (!new Fetch(id, access.epoch(), detail, buffer, arrived).await(reports)) {
         return false;
       }
       CRC32C crc = new CRC32C();
-      crc.update(buffer, 0, sealedBytes);
+      crc.update(buffer, 0, encryptedBytes);
       Optional<Bytes> recovery = StreamTrailer.read(reports.body(), crc, asked, admitted.grant());
       if (recovery.isEmpty() && detail.source().isPresent()) {
         return false;
@@ -103,10 +103,10 @@ final class ChunkStreams {
       if (recovery.isEmpty()) {
         throw ChunkHttp.changed(id);
       }
-      ChunkGuard.checkLength(id, sealedBytes + recovery.get().length(), access);
+      ChunkGuard.checkLength(id, encryptedBytes + recovery.get().length(), access);
       chunks.put(
           ChunkContext.of(access.epoch()),
-          new SealedChunk(id, detail.plainBytes(), recovery.get(), buffer, sealedBytes));
+          new EncryptedChunk(id, detail.plainBytes(), recovery.get(), buffer, encryptedBytes));
       return true;
     } finally {
       incomingChunks.remove(id, incoming);
@@ -181,7 +181,7 @@ final class ChunkStreams {
             .get(opening)
             .orElseGet(() ->
                 peers
-                    .callLeader(VolumeCalls.ROW, opening.volume(), LeaseDuty.TIMEOUT)
+                    .callLeader(VolumeCalls.ROW, opening.volume(), LeaseAndTokenService.TIMEOUT)
                     .map(Volume::members)
                     .orElse(List.of()));
     members.put(opening, known);
@@ -199,16 +199,16 @@ final class ChunkStreams {
   /// and from disk once it is stored.
   ///
   /// @param frame a buffer of exactly one frame
-  void forward(ChunkId id, int sealedBytes, byte[] frame, OutputStream out) throws IOException {
+  void forward(ChunkId id, int encryptedBytes, byte[] frame, OutputStream out) throws IOException {
     int at = 0;
     IncomingChunk incoming = incomingChunks.get(id);
     for (int count;
-        incoming != null && at < sealedBytes && (count = incoming.copy(at, frame)) > 0; ) {
+        incoming != null && at < encryptedBytes && (count = incoming.copy(at, frame)) > 0; ) {
       out.write(frame, 0, count);
       out.flush();
       at += count;
     }
-    while (at < sealedBytes) {
+    while (at < encryptedBytes) {
       int skipped = at % frame.length;
       int count = chunks.read(ChunkContext.of(0), id, at / frame.length, 1, frame) - skipped;
       if (count <= 0) {

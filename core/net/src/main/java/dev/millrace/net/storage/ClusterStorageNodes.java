@@ -34,7 +34,7 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
 
   private final ClusterView view;
   private final DataConnections connections;
-  private final Optional<OwnChunks> local;
+  private final Optional<LocalChunks> local;
   private final boolean tls;
   private final LeaderGrants grants;
   private final Map<Start, RemoteChunks> remote = new ConcurrentHashMap<>();
@@ -47,7 +47,7 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
       ClusterView view,
       Peers peers,
       DataConnections connections,
-      Optional<OwnChunks> local,
+      Optional<LocalChunks> local,
       boolean tls) {
     this.view = view;
     this.connections = connections;

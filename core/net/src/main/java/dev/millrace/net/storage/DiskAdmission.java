@@ -8,7 +8,7 @@ import dev.millrace.model.VolumeId;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.BufferPool.Size;
 import dev.millrace.net.Registration;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -76,7 +76,7 @@ public final class DiskAdmission {
     this.pool = pool;
     this.layout = layout;
     this.shareFrames =
-        Math.toIntExact(pool.ceilingBytes(Size.LARGE) / SealedChunk.SEALED_FRAME_BYTES)
+        Math.toIntExact(pool.ceilingBytes(Size.LARGE) / EncryptedChunk.ENCRYPTED_FRAME_BYTES)
             - Size.LARGE.frames();
   }
 
@@ -155,7 +155,7 @@ public final class DiskAdmission {
   /// Admits the write of a batch. Its chunks have their own buffers, so the permit's buffer only
   /// accounts for their memory.
   Optional<Permit> admitBatch(VolumeId volume, int sizeBytes, Runnable goingOn) {
-    return admitPut(volume, Math.ceilDiv(sizeBytes, SealedChunk.SEALED_FRAME_BYTES), goingOn);
+    return admitPut(volume, Math.ceilDiv(sizeBytes, EncryptedChunk.ENCRYPTED_FRAME_BYTES), goingOn);
   }
 
   private Semaphore share(DiskId disk) {

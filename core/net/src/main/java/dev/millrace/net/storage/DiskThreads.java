@@ -6,7 +6,7 @@ import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkService;
 import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 ///
 /// The caller waits for the call to finish, even if it is interrupted. It can therefore safely lend
 /// its buffers, and its own limit on requests also limits these threads. For calls with a deadline,
-/// see [OwnChunks].
+/// see [LocalChunks].
 public final class DiskThreads {
   private static final long IDLE_SECONDS = 10;
 
@@ -65,7 +65,7 @@ public final class DiskThreads {
   }
 
   /// Wraps a service so that [#call] makes each of its calls.
-  public static ChunkService around(ChunkService disks) {
+  public static ChunkService wrap(ChunkService disks) {
     return new Chunks(disks);
   }
 
@@ -76,7 +76,7 @@ public final class DiskThreads {
     }
 
     @Override
-    public void put(ChunkContext context, SealedChunk chunk) {
+    public void put(ChunkContext context, EncryptedChunk chunk) {
       run(() -> disks.put(context, chunk));
     }
 

@@ -17,10 +17,10 @@ import java.util.Optional;
 final class LeaderGrants implements Grants {
   private static final int CACHED_GRANTS = 4096;
 
-  private record Held(Grant grant, long askedNanos) {}
+  private record CachedGrant(Grant grant, long askedNanos) {}
 
   private final Peers peers;
-  private final LruMap<ChunkUse, Held> held = new LruMap<>(CACHED_GRANTS);
+  private final LruMap<ChunkUse, CachedGrant> cachedGrants = new LruMap<>(CACHED_GRANTS);
 
   LeaderGrants(Peers peers) {
     this.peers = peers;
@@ -30,23 +30,23 @@ final class LeaderGrants implements Grants {
   public Grant grant(NodeId node, Access.Operation operation, ChunkId chunk, long epoch) {
     ChunkUse use = use(node, operation, chunk, epoch);
     long now = Clock.system().nanoTime();
-    Optional<Held> known = held.get(use);
+    Optional<CachedGrant> known = cachedGrants.get(use);
     if (known.isPresent() && now - known.get().askedNanos() < LIFETIME.toNanos() / 2) {
       return known.get().grant();
     }
     Grant fresh = fetch(List.of(use)).getFirst();
-    held.put(use, new Held(fresh, now));
+    cachedGrants.put(use, new CachedGrant(fresh, now));
     return fresh;
   }
 
   /// Fetches new grants, in the order of `uses`.
   List<Grant> fetch(List<ChunkUse> uses) {
-    return peers.callLeader(TransferCalls.GRANTS, uses, LeaseDuty.TIMEOUT);
+    return peers.callLeader(TransferCalls.GRANTS, uses, LeaseAndTokenService.TIMEOUT);
   }
 
   @Override
   public void refused(NodeId node, Access.Operation operation, ChunkId chunk, long epoch) {
-    held.remove(use(node, operation, chunk, epoch));
+    cachedGrants.remove(use(node, operation, chunk, epoch));
   }
 
   private static ChunkUse use(NodeId node, Access.Operation operation, ChunkId chunk, long epoch) {

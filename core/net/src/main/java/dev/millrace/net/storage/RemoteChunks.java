@@ -12,9 +12,9 @@ import dev.millrace.net.ChunkFeed;
 import dev.millrace.net.ChunkService;
 import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.access.Access.Operation;
-import dev.millrace.wire.volume.RecordShape;
+import dev.millrace.wire.volume.RecordLayout;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
   }
 
   @Override
-  public void put(ChunkContext context, SealedChunk chunk) {
+  public void put(ChunkContext context, EncryptedChunk chunk) {
     request(context, Operation.WRITE, chunk.id(), ChunkHttp.PLAIN + chunk.plainBytes())
         .send(chunk.recovery().toArray(), List.of(chunk));
   }
@@ -107,7 +107,7 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
 
   @Override
   public void putAll(ChunkContext context, ChunkBatch batch) {
-    List<SealedChunk> chunks = batch.chunks();
+    List<EncryptedChunk> chunks = batch.chunks();
     if (takesBatches) {
       try {
         String detail = ChunkHttp.BATCH + chunks.size();
@@ -126,7 +126,7 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
 
   /// Puts the chunks with separate but concurrent calls, so that they still share a sync. Returns
   /// only once no buffer is in use.
-  private void putEach(ChunkContext context, List<SealedChunk> chunks) {
+  private void putEach(ChunkContext context, List<EncryptedChunk> chunks) {
     List<Future<?>> puts = new ArrayList<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       chunks.forEach(chunk -> puts.add(threads.submit(() -> put(context, chunk))));
@@ -148,7 +148,7 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
 
   @Override
   public Optional<ChunkInfo> stat(ChunkContext context, ChunkId id) {
-    byte[] recovery = new byte[RecordShape.MAX_RECOVERY_BYTES];
+    byte[] recovery = new byte[RecordLayout.MAX_RECOVERY_BYTES];
     SignedSummary.OfResponse told =
         request(context, Operation.READ, id, ChunkHttp.NO_DETAIL).receive(recovery);
     if (!told.detail().startsWith(ChunkHttp.PLAIN)) {

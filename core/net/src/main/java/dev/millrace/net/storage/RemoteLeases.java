@@ -17,7 +17,7 @@ import dev.millrace.net.VolumeLease;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.net.peer.Peers;
 import dev.millrace.wire.access.TransferCalls;
-import dev.millrace.wire.access.TransferCalls.LeaseAnswer;
+import dev.millrace.wire.access.TransferCalls.LeaseResponse;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -53,12 +53,12 @@ public final class RemoteLeases implements VolumeLeases {
 
   private record Slot(StoragePolicy policy, int number) {}
 
-  private record Kept(VolumeLease lease, long mapEpoch, long askedNanos) {}
+  private record CachedLease(VolumeLease lease, long mapEpoch, long askedNanos) {}
 
   private final ClusterView view;
   private final Peers peers;
   private final Clock clock;
-  private final Map<Slot, Kept> kept = new ConcurrentHashMap<>();
+  private final Map<Slot, CachedLease> cachedLeases = new ConcurrentHashMap<>();
   private final Map<Slot, CompletableFuture<Done>> renewals = new ConcurrentHashMap<>();
   private final AtomicInteger turn = new AtomicInteger();
 
@@ -88,10 +88,10 @@ public final class RemoteLeases implements VolumeLeases {
   }
 
   private Optional<VolumeLease> kept(Slot slot, Set<NodeId> avoid) {
-    return Optional.ofNullable(kept.get(slot))
+    return Optional.ofNullable(cachedLeases.get(slot))
         .filter(known -> known.mapEpoch() == view.map().epoch())
         .filter(known -> clock.nanoTime() - known.askedNanos() < clock.stretch(KEPT_FOR).toNanos())
-        .map(Kept::lease)
+        .map(CachedLease::lease)
         .filter(lease -> Collections.disjoint(avoid, lease.volume().members()));
   }
 
@@ -114,25 +114,26 @@ public final class RemoteLeases implements VolumeLeases {
     long now = clock.nanoTime();
     long mapEpoch = view.map().epoch();
     VolumeLease lease = ask(new TransferCalls.LeaseRequest(slot.policy(), avoid));
-    kept.put(slot, new Kept(lease, mapEpoch, now));
+    cachedLeases.put(slot, new CachedLease(lease, mapEpoch, now));
     return lease;
   }
 
   /// Requests a lease, retrying until a volume is writable. A new leader has none until it has
   /// heard from the nodes.
   private VolumeLease ask(TransferCalls.LeaseRequest request) {
-    long endNanos = clock.paced().nanoTime() + LeaseDuty.TIMEOUT.toNanos();
+    long endNanos = clock.paced().nanoTime() + LeaseAndTokenService.TIMEOUT.toNanos();
     while (true) {
-      LeaseAnswer answer = peers.callLeader(TransferCalls.LEASE, request, LeaseDuty.TIMEOUT);
-      if (answer.volume().isPresent()) {
+      LeaseResponse leaseResponse =
+          peers.callLeader(TransferCalls.LEASE, request, LeaseAndTokenService.TIMEOUT);
+      if (leaseResponse.volume().isPresent()) {
         return new VolumeLease(
-            answer.volume().get(),
-            clock.nanoTime() + answer.lifetime().toNanos(),
-            answer.shortfall(),
-            OptionalLong.of(answer.logMillis()));
+            leaseResponse.volume().get(),
+            clock.nanoTime() + leaseResponse.lifetime().toNanos(),
+            leaseResponse.shortfall(),
+            OptionalLong.of(leaseResponse.logMillis()));
       }
       if (clock.paced().nanoTime() - endNanos >= 0) {
-        throw new MillraceException(ErrorCode.UNAVAILABLE, answer.reason());
+        throw new MillraceException(ErrorCode.UNAVAILABLE, leaseResponse.reason());
       }
       Waits.pause("write", PAUSE);
     }
@@ -149,7 +150,7 @@ public final class RemoteLeases implements VolumeLeases {
       LOG.info(
           "event=report-not-sent volume={} reason=\"{}\"", lease.volume().id(), e.getMessage());
     }
-    kept.values().removeIf(known -> known.lease().volume().members().contains(member));
+    cachedLeases.values().removeIf(known -> known.lease().volume().members().contains(member));
   }
 
   @Override
@@ -157,12 +158,12 @@ public final class RemoteLeases implements VolumeLeases {
     return missing(policy, volumes, List.of()).shortfall();
   }
 
-  private TransferCalls.ShortfallAnswer missing(
+  private TransferCalls.ShortfallResponse missing(
       StoragePolicy policy, Set<VolumeId> volumes, List<Extent> chunks) {
     return peers.callLeader(
         TransferCalls.SHORTFALL,
         new TransferCalls.ShortfallRequest(policy, volumes, chunks),
-        LeaseDuty.TIMEOUT);
+        LeaseAndTokenService.TIMEOUT);
   }
 
   @Override
@@ -185,13 +186,13 @@ public final class RemoteLeases implements VolumeLeases {
 
   @Override
   public StoragePolicy defaultPolicy() {
-    return peers.callLeader(TransferCalls.DEFAULT_POLICY, Done.DONE, LeaseDuty.TIMEOUT);
+    return peers.callLeader(TransferCalls.DEFAULT_POLICY, Done.DONE, LeaseAndTokenService.TIMEOUT);
   }
 
   @Override
   public void admit(StoragePolicy policy) {
     if (policy instanceof StoragePolicy.Erasure) {
-      peers.callLeader(TransferCalls.ADMIT_POLICY, policy, LeaseDuty.TIMEOUT);
+      peers.callLeader(TransferCalls.ADMIT_POLICY, policy, LeaseAndTokenService.TIMEOUT);
     }
   }
 }

@@ -12,8 +12,8 @@ import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.FencingToken;
 import dev.millrace.wire.volume.Inventory;
 import dev.millrace.wire.volume.VolumeCalls;
+import dev.millrace.wire.volume.VolumeCalls.ChunkSelection;
 import dev.millrace.wire.volume.VolumeCalls.Fenced;
-import dev.millrace.wire.volume.VolumeCalls.Subject;
 import dev.millrace.wire.volume.VolumePart;
 import java.time.Duration;
 import java.util.List;
@@ -57,19 +57,19 @@ public final class RemoteVolumes implements VolumeService {
 
   @Override
   public void open(VolumeId volume, long epoch) {
-    order(VolumeCalls.OPEN, new Subject(volume, epoch, ChunkSet.EMPTY), SHORT_TIMEOUT);
+    order(VolumeCalls.OPEN, new ChunkSelection(volume, epoch, ChunkSet.EMPTY), SHORT_TIMEOUT);
   }
 
   @Override
   public void seal(VolumeId volume, long epoch) {
-    order(VolumeCalls.FENCE, new Subject(volume, epoch, ChunkSet.EMPTY), LISTING_TIMEOUT);
+    order(VolumeCalls.FENCE, new ChunkSelection(volume, epoch, ChunkSet.EMPTY), LISTING_TIMEOUT);
   }
 
   @Override
   public ChunkSet pull(VolumeId volume, long epoch, ChunkSet chunks, NodeId from) {
     return order(
             VolumeCalls.PULL,
-            new VolumeCalls.Pull(new Subject(volume, epoch, chunks), from),
+            new VolumeCalls.Pull(new ChunkSelection(volume, epoch, chunks), from),
             LONG_TIMEOUT)
         .chunks();
   }
@@ -78,7 +78,7 @@ public final class RemoteVolumes implements VolumeService {
   public ChunkSet rebuild(VolumeId volume, long epoch, ChunkSet chunks, List<VolumePart> sources) {
     return order(
             VolumeCalls.REBUILD,
-            new VolumeCalls.Rebuild(new Subject(volume, epoch, chunks), sources),
+            new VolumeCalls.Rebuild(new ChunkSelection(volume, epoch, chunks), sources),
             LONG_TIMEOUT)
         .chunks();
   }
@@ -101,12 +101,12 @@ public final class RemoteVolumes implements VolumeService {
 
   @Override
   public void free(VolumeId volume, ChunkSet chunks) {
-    order(VolumeCalls.FREE, new Subject(volume, 0, chunks), LONG_TIMEOUT);
+    order(VolumeCalls.FREE, new ChunkSelection(volume, 0, chunks), LONG_TIMEOUT);
   }
 
   @Override
   public void drop(VolumeId volume, long epoch) {
-    order(VolumeCalls.DROP, new Subject(volume, epoch, ChunkSet.EMPTY), LONG_TIMEOUT);
+    order(VolumeCalls.DROP, new ChunkSelection(volume, epoch, ChunkSet.EMPTY), LONG_TIMEOUT);
   }
 
   private <B, A> A order(Procedure<Fenced<B>, A> procedure, B body, Duration within) {

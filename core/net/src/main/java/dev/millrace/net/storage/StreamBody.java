@@ -3,9 +3,9 @@ package dev.millrace.net.storage;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.http.client.HttpConnection;
+import dev.millrace.net.CallProgress;
 import dev.millrace.net.ChunkFeed;
-import dev.millrace.net.Progress;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.access.Grant;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,7 +21,7 @@ final class StreamBody {
 
   private final ChunkFeed feed;
   private final boolean withFrames;
-  private final Progress progress;
+  private final CallProgress progress;
   private final Runnable accepted;
   private @Nullable Thread thread;
   private volatile boolean sent;
@@ -29,7 +29,7 @@ final class StreamBody {
 
   /// @param withFrames false if the member fetches the frames from another member
   /// @param accepted called when the member is ready for the chunk
-  StreamBody(ChunkFeed feed, boolean withFrames, Progress progress, Runnable accepted) {
+  StreamBody(ChunkFeed feed, boolean withFrames, CallProgress progress, Runnable accepted) {
     this.feed = feed;
     this.withFrames = withFrames;
     this.progress = progress;
@@ -59,7 +59,7 @@ final class StreamBody {
   private boolean send(HttpConnection connection, SignedSummary.OfRequest asked, Grant grant)
       throws IOException {
     CRC32C crc = new CRC32C();
-    int frames = SealedChunk.frameCount(feed.plainBytes());
+    int frames = EncryptedChunk.frameCount(feed.plainBytes());
     for (int frame = 0; frame < frames; frame++) {
       while (!feed.await(frame, WAIT_STEP)) {
         if (feed.isStalled()) {
@@ -67,10 +67,10 @@ final class StreamBody {
         }
         progress.restart(); // A slow input is not the member's fault.
       }
-      ByteBuffer sealed = feed.frame(frame);
-      crc.update(sealed.duplicate());
+      ByteBuffer encrypted = feed.frame(frame);
+      crc.update(encrypted.duplicate());
       if (withFrames) {
-        connection.sendChunk(sealed);
+        connection.sendChunk(encrypted);
         progress.note();
       }
     }

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.wire.access.Grant;
-import dev.millrace.wire.volume.RecordShape;
+import dev.millrace.wire.volume.RecordLayout;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,7 +53,7 @@ final class StreamTrailer {
       mark = in.readByte();
     }
     int length = in.readInt();
-    if (mark != MARK || length < 0 || length > RecordShape.MAX_RECOVERY_BYTES) {
+    if (mark != MARK || length < 0 || length > RecordLayout.MAX_RECOVERY_BYTES) {
       return Optional.empty();
     }
     byte[] header = in.readNBytes(length);

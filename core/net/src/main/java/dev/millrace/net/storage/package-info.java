@@ -2,11 +2,11 @@
 /// issues.
 ///
 /// Start with `RemoteChunks`, the client, and `ChunkRoutes`, the server. A client gets a lease and
-/// a grant from the leader's `LeaseDuty`, and sends a signed `ChunkRequest`. The server checks the
-/// token (`ChunkGuard`), rejects replays (`ReplayFilter`), reserves memory (`DiskAdmission`), calls
-/// the disk, and signs its response. Large chunks are passed from member to member by
-/// `ChunkStreams`. A request must not get a buffer before its signature is verified, and disk calls
-/// must not run on virtual threads (`DiskThreads`).
+/// a grant from the leader's `LeaseAndTokenService`, and sends a signed `ChunkRequest`. The server
+/// checks the token (`ChunkGuard`), rejects replays (`ReplayFilter`), reserves memory
+/// (`DiskAdmission`), calls the disk, and signs its response. Large chunks are passed from member
+/// to member by `ChunkStreams`. A request must not get a buffer before its signature is verified,
+/// and disk calls must not run on virtual threads (`DiskThreads`).
 @NullMarked
 package dev.millrace.net.storage;
 

@@ -6,7 +6,7 @@ import dev.millrace.model.Shard;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.StorageNodes;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.VolumePart;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.TreeMap;
 /// Reconstructs one chunk from whatever remains of it: a whole copy, or enough shards of one
 /// policy. Not thread-safe.
 public final class ChunkAssembly {
-  private final Map<StoragePolicy.Erasure, Map<ChunkId, SealedChunk>> shards = new HashMap<>();
+  private final Map<StoragePolicy.Erasure, Map<ChunkId, EncryptedChunk>> shards = new HashMap<>();
 
   /// Rebuilds a whole chunk or a shard from other parts of its volume. The sources are read in
   /// order until enough data has been found.
@@ -25,7 +25,7 @@ public final class ChunkAssembly {
   /// @param wanted the id under which the destination node will store the result
   /// @return empty if too little of the chunk remains
   /// @throws MillraceException if a node didn't respond, and the others didn't have enough
-  public static Optional<SealedChunk> rebuild(
+  public static Optional<EncryptedChunk> rebuild(
       ChunkId wanted, List<VolumePart> sources, StorageNodes nodes) {
     Optional<Shard> shard = Shard.in(wanted.volume());
     return fetch(wanted, sources, nodes)
@@ -33,13 +33,13 @@ public final class ChunkAssembly {
             shard.map(it -> StripeCoder.cut(whole, it.policy()).get(it.index())).orElse(whole));
   }
 
-  private static Optional<SealedChunk> fetch(
+  private static Optional<EncryptedChunk> fetch(
       ChunkId chunk, List<VolumePart> sources, StorageNodes nodes) {
     ChunkAssembly assembly = new ChunkAssembly();
-    MillraceException unanswered = null;
+    MillraceException noResponseError = null;
     for (VolumePart source : sources) {
       try {
-        Optional<SealedChunk> whole =
+        Optional<EncryptedChunk> whole =
             nodes
                 .chunks(source.node())
                 .readWhole(ChunkContext.ofRepair(0), chunk.in(source.stored()))
@@ -51,12 +51,12 @@ public final class ChunkAssembly {
         switch (e.code()) {
           case CORRUPT_DATA, IO_ERROR, NO_SUCH_KEY -> {}
           case INTERRUPTED -> throw e;
-          default -> unanswered = e;
+          default -> noResponseError = e;
         }
       }
     }
-    if (unanswered != null) {
-      throw unanswered;
+    if (noResponseError != null) {
+      throw noResponseError;
     }
     return Optional.empty();
   }
@@ -64,21 +64,22 @@ public final class ChunkAssembly {
   /// Adds a copy of the chunk, or one of its shards.
   ///
   /// @return the chunk, once it can be reconstructed
-  public Optional<SealedChunk> add(SealedChunk part) {
+  public Optional<EncryptedChunk> add(EncryptedChunk part) {
     Shard shard = Shard.in(part.id().volume()).orElse(null);
     if (shard == null) {
       return Optional.of(part);
     }
-    Map<ChunkId, SealedChunk> known = shards.computeIfAbsent(shard.policy(), _ -> new TreeMap<>());
+    Map<ChunkId, EncryptedChunk> known =
+        shards.computeIfAbsent(shard.policy(), _ -> new TreeMap<>());
     known.put(part.id(), part);
-    List<SealedChunk> all = List.copyOf(known.values());
+    List<EncryptedChunk> all = List.copyOf(known.values());
     int needed = shard.policy().data();
     if (all.size() <= needed) {
       return all.size() == needed ? StripeCoder.join(all) : Optional.empty();
     }
     // One shard has wrong bytes despite valid checksums, so try leaving out each in turn.
-    for (SealedChunk suspect : all) {
-      Optional<SealedChunk> whole =
+    for (EncryptedChunk suspect : all) {
+      Optional<EncryptedChunk> whole =
           StripeCoder.join(
               all.stream().filter(it -> !it.id().equals(suspect.id())).limit(needed).toList());
       if (whole.isPresent()) {

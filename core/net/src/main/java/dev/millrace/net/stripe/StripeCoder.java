@@ -6,7 +6,7 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.Shard;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stripe;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.ShardHeader;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,11 +41,11 @@ public final class StripeCoder {
 
   /// The encrypted size of a stripe's longest shard.
   public static int shardBytes(Stripe stripe) {
-    return SealedChunk.sealedLength(stripe.shardBytes(0));
+    return EncryptedChunk.encryptedLength(stripe.shardBytes(0));
   }
 
   /// All shards of a chunk, in new arrays.
-  public static List<SealedChunk> cut(SealedChunk chunk, StoragePolicy.Erasure policy) {
+  public static List<EncryptedChunk> cut(EncryptedChunk chunk, StoragePolicy.Erasure policy) {
     int longest = shardBytes(new Stripe(policy, chunk.plainBytes()));
     byte[][] buffers = new byte[policy.members()][longest];
     System.arraycopy(chunk.buffer(), 0, buffers[0], 0, longest);
@@ -55,21 +55,21 @@ public final class StripeCoder {
   /// Returns all shards of a chunk, in stripe order. The first shard stays in the chunk's buffer.
   ///
   /// @param others one buffer for each remaining shard, of at least [#shardBytes]
-  public static List<SealedChunk> cut(
-      SealedChunk chunk, StoragePolicy.Erasure policy, byte[][] others) {
+  public static List<EncryptedChunk> cut(
+      EncryptedChunk chunk, StoragePolicy.Erasure policy, byte[][] others) {
     byte[][] buffers = new byte[policy.members()][];
     Arrays.setAll(buffers, index -> index == 0 ? chunk.buffer() : others[index - 1]);
     return cutInto(chunk, policy, buffers);
   }
 
   /// @param buffers one buffer per shard. The first must already start with the first shard
-  private static List<SealedChunk> cutInto(
-      SealedChunk chunk, StoragePolicy.Erasure policy, byte[][] buffers) {
+  private static List<EncryptedChunk> cutInto(
+      EncryptedChunk chunk, StoragePolicy.Erasure policy, byte[][] buffers) {
     Stripe stripe = new Stripe(policy, chunk.plainBytes());
     int longest = shardBytes(stripe);
     int at = longest;
     for (int index = 1; index < policy.data(); index++) {
-      int length = SealedChunk.sealedLength(stripe.shardBytes(index));
+      int length = EncryptedChunk.encryptedLength(stripe.shardBytes(index));
       System.arraycopy(chunk.buffer(), at, buffers[index], 0, length);
       Arrays.fill(buffers[index], length, longest, (byte) 0);
       at += length;
@@ -81,13 +81,13 @@ public final class StripeCoder {
             0,
             longest);
     Bytes header = ShardHeader.of(chunk).encode();
-    List<SealedChunk> shards = new ArrayList<>();
+    List<EncryptedChunk> shards = new ArrayList<>();
     for (int index = 0; index < policy.members(); index++) {
       ChunkId id = chunk.id().in(new Shard(chunk.id().volume(), policy, index).stored());
       int plainBytes = Math.max(1, stripe.shardBytes(index));
       shards.add(
-          new SealedChunk(
-              id, plainBytes, header, buffers[index], SealedChunk.sealedLength(plainBytes)));
+          new EncryptedChunk(
+              id, plainBytes, header, buffers[index], EncryptedChunk.encryptedLength(plainBytes)));
     }
     return shards;
   }
@@ -107,8 +107,8 @@ public final class StripeCoder {
 
   /// Reconstructs a chunk from k different shards. Returns empty if the result doesn't match the
   /// checksum recorded when the chunk was split.
-  public static Optional<SealedChunk> join(List<SealedChunk> shards) {
-    SealedChunk first = shards.getFirst();
+  public static Optional<EncryptedChunk> join(List<EncryptedChunk> shards) {
+    EncryptedChunk first = shards.getFirst();
     StoragePolicy.Erasure policy = position(first).policy();
     ShardHeader header = ShardHeader.decode(first.recovery()).orElse(null);
     if (header == null || !shards.stream().allMatch(it -> it.recovery().equals(first.recovery()))) {
@@ -118,31 +118,35 @@ public final class StripeCoder {
     int longest = shardBytes(stripe);
     int[] sources = shards.stream().mapToInt(shard -> position(shard).index()).toArray();
     byte[][] inputs = shards.stream().map(shard -> padded(shard, longest)).toArray(byte[][]::new);
-    byte[] sealed = new byte[SealedChunk.sealedLength(header.chunkBytes())];
+    byte[] encrypted = new byte[EncryptedChunk.encryptedLength(header.chunkBytes())];
     byte[] part = new byte[longest];
     int at = 0;
-    for (int index = 0; at < sealed.length; index++) {
-      int length = SealedChunk.sealedLength(stripe.shardBytes(index));
+    for (int index = 0; at < encrypted.length; index++) {
+      int length = EncryptedChunk.encryptedLength(stripe.shardBytes(index));
       restore(policy, sources, inputs, index, part, length);
-      System.arraycopy(part, 0, sealed, at, length);
+      System.arraycopy(part, 0, encrypted, at, length);
       at += length;
     }
-    SealedChunk chunk =
-        new SealedChunk(
-            Shard.owner(first.id()), header.chunkBytes(), header.recovery(), sealed, sealed.length);
+    EncryptedChunk chunk =
+        new EncryptedChunk(
+            Shard.owner(first.id()),
+            header.chunkBytes(),
+            header.recovery(),
+            encrypted,
+            encrypted.length);
     return ShardHeader.of(chunk).equals(header) ? Optional.of(chunk) : Optional.empty();
   }
 
-  private static Shard position(SealedChunk shard) {
+  private static Shard position(EncryptedChunk shard) {
     return Shard.in(shard.id().volume()).orElseThrow();
   }
 
-  private static byte[] padded(SealedChunk shard, int length) {
-    if (shard.sealedBytes() >= length) {
+  private static byte[] padded(EncryptedChunk shard, int length) {
+    if (shard.encryptedBytes() >= length) {
       return shard.buffer();
     }
     byte[] padded = new byte[length];
-    System.arraycopy(shard.buffer(), 0, padded, 0, shard.sealedBytes());
+    System.arraycopy(shard.buffer(), 0, padded, 0, shard.encryptedBytes());
     return padded;
   }
 }

@@ -5,10 +5,10 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Content;
 import dev.millrace.model.Stored;
-import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.InputPart;
 import dev.millrace.model.task.JobProgram;
 import dev.millrace.model.task.TaskOrder;
+import dev.millrace.model.task.WorkerDirective;
 import dev.millrace.wire.task.WorkerEvent;
 import dev.millrace.wire.task.WorkerRequest;
 import dev.millrace.wire.task.WorkerStatus;
@@ -32,8 +32,8 @@ final class BalancerSession {
   static final int KEPT_DIRECTIVES = 4096;
 
   private final long epoch;
-  private final Deque<Directive> waiting = new ArrayDeque<>();
-  private final List<Directive> unacknowledged = new ArrayList<>();
+  private final Deque<WorkerDirective> waiting = new ArrayDeque<>();
+  private final List<WorkerDirective> unacknowledged = new ArrayList<>();
   private long session;
   private long process;
   private long heard;
@@ -44,7 +44,7 @@ final class BalancerSession {
     this.session = session;
   }
 
-  void add(Directive directive) {
+  void add(WorkerDirective directive) {
     if (isOpen() || waiting.size() < KEPT_DIRECTIVES) {
       waiting.add(directive);
     }
@@ -69,7 +69,7 @@ final class BalancerSession {
     Check.that(hasBatch(), "no batch");
     JobProgram job = null;
     for (int entries = 0; entries < BATCH_ENTRIES && !waiting.isEmpty(); entries++) {
-      if (waiting.getFirst() instanceof Directive.Start(_, TaskOrder order)) {
+      if (waiting.getFirst() instanceof WorkerDirective.Start(_, TaskOrder order)) {
         if (job != null && !job.equals(order.job())) {
           break;
         }
@@ -102,7 +102,7 @@ final class BalancerSession {
   ///
   /// @return the events in it that are new
   /// @throws MillraceException BAD_INPUT if the response is inconsistent with the session
-  List<WorkerEvent> hear(WorkerStatus status) {
+  List<WorkerEvent> onResponse(WorkerStatus status) {
     if (status.skipped() > heard
         || status.taken() > batch
         || (isOpen() && status.process() != process)) {
@@ -129,7 +129,7 @@ final class BalancerSession {
   void restart(long nextSession) {
     unacknowledged.reversed().forEach(waiting::addFirst);
     unacknowledged.clear();
-    waiting.removeIf(directive -> directive instanceof Directive.Start);
+    waiting.removeIf(directive -> directive instanceof WorkerDirective.Start);
     session = nextSession;
     process = 0;
     heard = 0;

@@ -1,7 +1,7 @@
 package dev.millrace.net.task;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.millrace.model.task.Directive;
+import dev.millrace.model.task.WorkerDirective;
 import dev.millrace.wire.task.WorkerEvent;
 import dev.millrace.wire.task.WorkerRequest;
 import dev.millrace.wire.task.WorkerStatus;
@@ -24,7 +24,7 @@ final class BlockingSession {
     this.state = state;
   }
 
-  synchronized void add(Directive directive) {
+  synchronized void add(WorkerDirective directive) {
     state.add(directive);
     notifyAll();
   }
@@ -59,8 +59,8 @@ final class BlockingSession {
     return !closed && state.awaits(batch);
   }
 
-  synchronized List<WorkerEvent> hear(WorkerStatus status) {
-    List<WorkerEvent> fresh = state.hear(status);
+  synchronized List<WorkerEvent> onResponse(WorkerStatus status) {
+    List<WorkerEvent> fresh = state.onResponse(status);
     if (state.hasBatch()) {
       notifyAll();
     }

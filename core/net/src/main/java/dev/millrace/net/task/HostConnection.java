@@ -10,9 +10,9 @@ import dev.millrace.model.TaskResult;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.task.AttemptId;
-import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
+import dev.millrace.model.task.WorkerDirective;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.JobKeys;
 import dev.millrace.net.Registration;
@@ -113,7 +113,7 @@ final class HostConnection implements Registration {
       try {
         carry.accept(request.get());
       } catch (RuntimeException e) {
-        broke(e);
+        restartAfterBug(e);
         Waits.pause("link to a worker", POLL_WITHIN);
       }
     }
@@ -121,7 +121,7 @@ final class HostConnection implements Registration {
 
   /// Handles a bug by starting a new session, which is the only safe option because events may have
   /// been skipped.
-  private void broke(RuntimeException bug) {
+  private void restartAfterBug(RuntimeException bug) {
     LOG.error("event=host-link-failed node={}", member.id(), bug);
     host.giveUp(bug.toString());
   }
@@ -137,9 +137,10 @@ final class HostConnection implements Registration {
     }
   }
 
-  private void send(WorkerRequest unsealed) {
+  private void send(WorkerRequest unencrypted) {
     WorkerRequest batch =
-        withOrders(unsealed, order -> order.withKeys(shared.keys().sealedFor(member.id(), order)));
+        withOrders(
+            unencrypted, order -> order.withKeys(shared.keys().encryptKeysFor(member.id(), order)));
     while (blockingSession.awaits(batch)) {
       try {
         exchange(batch, ACKNOWLEDGE_WITHIN);
@@ -160,11 +161,11 @@ final class HostConnection implements Registration {
   /// Applies `change` to each task order in a batch. If it throws, that attempt is reported as
   /// failed and omitted from the batch.
   private WorkerRequest withOrders(WorkerRequest batch, UnaryOperator<TaskOrder> change) {
-    List<Directive> directives = new ArrayList<>();
-    for (Directive directive : batch.directives()) {
-      if (directive instanceof Directive.Start(NodeId worker, TaskOrder order)) {
+    List<WorkerDirective> directives = new ArrayList<>();
+    for (WorkerDirective directive : batch.directives()) {
+      if (directive instanceof WorkerDirective.Start(NodeId worker, TaskOrder order)) {
         try {
-          directives.add(new Directive.Start(worker, change.apply(order)));
+          directives.add(new WorkerDirective.Start(worker, change.apply(order)));
         } catch (MillraceException e) {
           fail(worker, order.attempt(), e);
         }
@@ -189,7 +190,7 @@ final class HostConnection implements Registration {
   private WorkerStatus exchange(WorkerRequest request, Duration within) {
     WorkerStatus status = shared.transport().exchange(member, request, within);
 
-    for (RemoteHost.Unverified result : host.answered(request, status)) {
+    for (RemoteHost.Unverified result : host.onResponse(request, status)) {
       start(() -> deliver(result));
     }
     return status;
@@ -203,14 +204,14 @@ final class HostConnection implements Registration {
         // Chunks that are not the task's own must not be freed.
         blockingSession.add(
             rejection.get().code() == ErrorCode.ACCESS_DENIED
-                ? new Directive.Release(result.worker(), List.of(attempt))
-                : new Directive.Discard(result.worker(), attempt));
+                ? new WorkerDirective.Release(result.worker(), List.of(attempt))
+                : new WorkerDirective.Discard(result.worker(), attempt));
         fail(result.worker(), attempt, rejection.get());
       } else {
         host.report(result.worker(), result.report());
       }
     } catch (RuntimeException e) {
-      broke(e);
+      restartAfterBug(e);
     }
   }
 

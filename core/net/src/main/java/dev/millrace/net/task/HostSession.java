@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 /// balancer is gone.
 final class HostSession {
   /// The approximate size at which a response is full.
-  static final long ANSWER_BYTES = 2 * ByteUnits.MIB;
+  static final long RESPONSE_BYTES = 2 * ByteUnits.MIB;
 
   private static final int EVENT_BYTES = 512;
   private static final int ENTRY_BYTES = 128;
@@ -64,7 +64,7 @@ final class HostSession {
   /// Discards the events that a request acknowledges.
   ///
   /// @return whether the request contains a batch that hasn't been executed yet
-  boolean take(WorkerRequest request) {
+  boolean acknowledge(WorkerRequest request) {
     for (; heard < Math.min(request.heard(), sent); heard++) {
       unheard.removeFirst();
     }
@@ -130,11 +130,11 @@ final class HostSession {
     return heard + unheard.size() > sent;
   }
 
-  WorkerStatus answer(long process, List<TaskStatus> progress) {
+  WorkerStatus response(long process, List<TaskStatus> progress) {
     List<WorkerEvent> events = new ArrayList<>();
     long bytes = 0;
     for (Iterator<WorkerEvent> rest = unheard.iterator();
-        rest.hasNext() && bytes < ANSWER_BYTES; ) {
+        rest.hasNext() && bytes < RESPONSE_BYTES; ) {
       events.add(rest.next());
       bytes += EVENT_BYTES + weight(events.getLast());
     }

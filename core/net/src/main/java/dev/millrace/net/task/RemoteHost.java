@@ -107,12 +107,12 @@ final class RemoteHost {
   /// @return the results that refer to chunks. The caller must verify them, and then pass them to
   ///   [#report]
   /// @throws MillraceException BAD_INPUT
-  synchronized List<Unverified> answered(WorkerRequest request, WorkerStatus status) {
+  synchronized List<Unverified> onResponse(WorkerRequest request, WorkerStatus status) {
     if (!blockingSession.owns(request)) {
       return List.of();
     }
     List<Unverified> unverified = new ArrayList<>();
-    for (WorkerEvent event : blockingSession.hear(status)) {
+    for (WorkerEvent event : blockingSession.onResponse(status)) {
       switch (event) {
         case WorkerEvent.Held(_, HeldAttempt held) -> {
           if (inventory.size() < INVENTORY) {

@@ -7,17 +7,17 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Program;
-import dev.millrace.model.ProgramShape;
+import dev.millrace.model.ProgramTraits;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.Acknowledgement;
 import dev.millrace.model.task.AttemptId;
-import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.HeldAttempt;
 import dev.millrace.model.task.LogRequest;
 import dev.millrace.model.task.RunningTask;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
+import dev.millrace.model.task.WorkerDirective;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.net.Worker;
 import dev.millrace.wire.task.ProgramCodecs;
@@ -49,7 +49,7 @@ final class RemoteWorker implements Worker {
 
   private final NodeId node;
   private final TaskTransport transport;
-  private final Consumer<Directive> host;
+  private final Consumer<WorkerDirective> host;
   private volatile WorkerOffer offer;
   private volatile boolean draining;
   private volatile Consumer<TaskReport> balancer = _ -> {};
@@ -71,7 +71,7 @@ final class RemoteWorker implements Worker {
       WorkerOffer offer,
       List<HeldAttempt> inventory,
       TaskTransport transport,
-      Consumer<Directive> host) {
+      Consumer<WorkerDirective> host) {
     this.node = offer.node();
     this.offer = offer;
     this.transport = transport;
@@ -91,7 +91,7 @@ final class RemoteWorker implements Worker {
   }
 
   @Override
-  public ProgramShape describe(Program program, JobOptions options) {
+  public ProgramTraits describe(Program program, JobOptions options) {
     return transport.ask(
         offer, WorkerCalls.DESCRIBE, new ProgramCodecs.ShapeRequest(program, options));
   }
@@ -118,7 +118,7 @@ final class RemoteWorker implements Worker {
     }
     if (!inFlight.containsKey(order.attempt()) && !kept.containsKey(order.attempt())) {
       inFlight.put(order.attempt(), new InFlight(HeldAttempt.of(order, Optional.empty())));
-      host.accept(new Directive.Start(node, order));
+      host.accept(new WorkerDirective.Start(node, order));
     }
     return Acknowledgement.TAKEN;
   }
@@ -126,7 +126,7 @@ final class RemoteWorker implements Worker {
   @Override
   public synchronized void cancel(AttemptId attempt) {
     if (markCancelled(attempt)) {
-      host.accept(new Directive.Cancel(node, attempt));
+      host.accept(new WorkerDirective.Cancel(node, attempt));
     }
   }
 
@@ -149,7 +149,7 @@ final class RemoteWorker implements Worker {
   public synchronized void release(List<AttemptId> attempts) {
     attempts.forEach(kept::remove);
     if (!attempts.isEmpty()) {
-      host.accept(new Directive.Release(node, attempts));
+      host.accept(new WorkerDirective.Release(node, attempts));
     }
   }
 
@@ -158,7 +158,7 @@ final class RemoteWorker implements Worker {
     for (AttemptId attempt : attempts) {
       kept.remove(attempt);
       markCancelled(attempt);
-      host.accept(new Directive.Discard(node, attempt));
+      host.accept(new WorkerDirective.Discard(node, attempt));
     }
   }
 
@@ -173,7 +173,7 @@ final class RemoteWorker implements Worker {
             .filter(held -> held.job().equals(job))
             .map(HeldAttempt::attempt)
             .toList());
-    host.accept(new Directive.EndJob(node, job));
+    host.accept(new WorkerDirective.EndJob(node, job));
   }
 
   @Override

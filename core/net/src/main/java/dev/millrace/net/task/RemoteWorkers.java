@@ -92,7 +92,7 @@ public final class RemoteWorkers implements Workers, Registration {
   }
 
   @Override
-  public Optional<NodeId> here() {
+  public Optional<NodeId> localNode() {
     return Optional.of(shared.view().self());
   }
 

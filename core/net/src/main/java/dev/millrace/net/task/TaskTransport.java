@@ -71,10 +71,11 @@ public final class TaskTransport {
     if (host.id().equals(view.self())) {
       return overDataPort(host, body, within); // A call to this node uses no socket.
     }
-    Message answer;
+    Message response;
     try {
       Identity peer = Identity.of(view.map().cluster(), host);
-      answer = messenger.get().ask(peer, new Message(TaskEnvelope.header(request), body), within);
+      response =
+          messenger.get().call(peer, new Message(TaskEnvelope.header(request), body), within);
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.TOO_LARGE) {
         return overDataPort(
@@ -85,7 +86,7 @@ public final class TaskTransport {
       }
       throw e;
     }
-    return read(() -> TaskEnvelope.status(answer, request));
+    return read(() -> TaskEnvelope.status(response, request));
   }
 
   private WorkerStatus overDataPort(Member host, Bytes body, Duration within) {
@@ -94,8 +95,8 @@ public final class TaskTransport {
           "task: its description has %s bytes, more than %s: run the job on fewer or smaller files"
               .formatted(body.length(), CallCodec.CALL_BYTES));
     }
-    Bytes answer = peers.call(host.id(), WorkerCalls.EXCHANGE, body, within);
-    return read(() -> TaskEnvelope.status(answer));
+    Bytes response = peers.call(host.id(), WorkerCalls.EXCHANGE, body, within);
+    return read(() -> TaskEnvelope.status(response));
   }
 
   private static WorkerStatus read(Supplier<WorkerStatus> reader) {

@@ -7,12 +7,12 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.model.NodeId;
-import dev.millrace.model.ProgramShape;
+import dev.millrace.model.ProgramTraits;
 import dev.millrace.model.task.Acknowledgement;
 import dev.millrace.model.task.AttemptId;
-import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
+import dev.millrace.model.task.WorkerDirective;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.net.Registration;
 import dev.millrace.net.Worker;
@@ -75,8 +75,8 @@ public final class WorkerHost implements Registration {
     this.process = random.nextLong() | 1;
     this.served =
         Registration.of(
-            procedures.serve(MessageType.WORKER_REQUEST, Service.TASKS, this::answerMessage),
-            procedures.serve(WorkerCalls.EXCHANGE, this::answerCall),
+            procedures.serve(MessageType.WORKER_REQUEST, Service.TASKS, this::handleMessage),
+            procedures.serve(WorkerCalls.EXCHANGE, this::handleCall),
             procedures.serve(
                 WorkerCalls.RUNNING,
                 (_, asked) ->
@@ -114,7 +114,7 @@ public final class WorkerHost implements Registration {
     return refused.get();
   }
 
-  private ProgramShape describe(NodeId node, ProgramCodecs.ShapeRequest request) {
+  private ProgramTraits describe(NodeId node, ProgramCodecs.ShapeRequest request) {
     try {
       return worker(node).describe(request.program(), request.options());
     } finally {
@@ -131,7 +131,7 @@ public final class WorkerHost implements Registration {
     return worker;
   }
 
-  private Message answerMessage(NodeId caller, Message message) {
+  private Message handleMessage(NodeId caller, Message message) {
     WorkerRequest request = counting(caller, () -> TaskEnvelope.request(message));
     Bytes body = TaskEnvelope.body(exchange(caller, request), Encoding.of(message.body()));
     if (body.length() > Message.BODY_BYTES) {
@@ -139,10 +139,10 @@ public final class WorkerHost implements Registration {
           ErrorCode.TOO_LARGE,
           "answer: too large for the control port: ask again on the data port");
     }
-    return new Message(TaskEnvelope.answerHeader(request), body);
+    return new Message(TaskEnvelope.responseHeader(request), body);
   }
 
-  private Bytes answerCall(NodeId caller, Bytes body) {
+  private Bytes handleCall(NodeId caller, Bytes body) {
     WorkerRequest request = counting(caller, () -> TaskEnvelope.request(body));
     return TaskEnvelope.body(exchange(caller, request), Encoding.of(body));
   }
@@ -171,7 +171,7 @@ public final class WorkerHost implements Registration {
     lock.lock();
     try {
       HostSession current = enter(caller, request);
-      if (current.take(request)) {
+      if (current.acknowledge(request)) {
         request.directives().forEach(directive -> obey(current, directive));
       }
       long waitNanos = TimeUnit.MILLISECONDS.toNanos(request.waitMillis());
@@ -180,9 +180,9 @@ public final class WorkerHost implements Registration {
       } else {
         awaitIdle(current, waitNanos);
       }
-      WorkerStatus answer = current.answer(process, status());
+      WorkerStatus response = current.response(process, status());
       signal();
-      return answer;
+      return response;
     } catch (InterruptedException e) {
       throw Waits.interrupted("node " + self.brief() + ": interrupted: try again", e);
     } finally {
@@ -218,21 +218,21 @@ public final class WorkerHost implements Registration {
     return session;
   }
 
-  private void obey(HostSession current, Directive directive) {
+  private void obey(HostSession current, WorkerDirective directive) {
     Worker worker = workers.get(directive.worker());
     if (worker == null) {
       return; // An event tells the balancer that the worker has left.
     }
     switch (directive) {
-      case Directive.Start start -> start(current, worker, start);
-      case Directive.Cancel cancel -> worker.cancel(cancel.attempt());
-      case Directive.Release release -> worker.release(release.attempts());
-      case Directive.Discard discard -> discard(current, worker, discard.attempt());
-      case Directive.EndJob end -> worker.endJob(end.job());
+      case WorkerDirective.Start start -> start(current, worker, start);
+      case WorkerDirective.Cancel cancel -> worker.cancel(cancel.attempt());
+      case WorkerDirective.Release release -> worker.release(release.attempts());
+      case WorkerDirective.Discard discard -> discard(current, worker, discard.attempt());
+      case WorkerDirective.EndJob end -> worker.endJob(end.job());
     }
   }
 
-  private static void start(HostSession current, Worker worker, Directive.Start start) {
+  private static void start(HostSession current, Worker worker, WorkerDirective.Start start) {
     AttemptId attempt = start.order().attempt();
     if (current.begin(start.worker(), attempt)
         && (current.inFlight() > WorkerOffer.PLACES

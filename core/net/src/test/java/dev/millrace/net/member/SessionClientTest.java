@@ -16,20 +16,20 @@ import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.cluster.NodeUsage;
 import dev.millrace.model.cluster.Partitions;
 import dev.millrace.model.cluster.Role;
-import dev.millrace.net.messenger.Members;
-import dev.millrace.net.messenger.Receiver;
-import dev.millrace.net.pulse.PulseListener;
+import dev.millrace.net.heartbeat.HeartbeatListener;
+import dev.millrace.net.messenger.MemberKeys;
+import dev.millrace.net.messenger.RequestHandler;
 import dev.millrace.net.trust.Identity;
+import dev.millrace.wire.crypto.MasterKeys;
 import dev.millrace.wire.member.Hello;
 import dev.millrace.wire.member.LocalProblems;
 import dev.millrace.wire.member.Probe;
 import dev.millrace.wire.member.Ready;
 import dev.millrace.wire.member.SignedMap;
-import dev.millrace.wire.message.Condition;
 import dev.millrace.wire.message.Heartbeat;
 import dev.millrace.wire.message.Message;
 import dev.millrace.wire.message.MessageType;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.message.NodeLoad;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// When a node opens its session again. The test moves its clocks, steps it, and answers as its
 /// master.
-final class SessionClientTest implements Clock, Members, Receiver, PulseListener {
+final class SessionClientTest implements Clock, MemberKeys, RequestHandler, HeartbeatListener {
   private static final ClusterId CLUSTER = new ClusterId(new Id128(1, 1));
   private static final NodeId NODE = new NodeId(new Id128(2, 2));
   private static final String HOST = "127.0.0.1";
@@ -62,7 +62,7 @@ final class SessionClientTest implements Clock, Members, Receiver, PulseListener
   private final List<Ready> said = new CopyOnWriteArrayList<>();
   private final CertificateAuthorities authorities = CertificateAuthorities.create(CLUSTER, this);
   private final NodeCredentials credentials;
-  private final KnownMap maps;
+  private final ClusterMapCache maps;
   private final SessionClient sessionClient;
   @AutoClose private final ControlPort port;
   private volatile Equipment equipment = Equipment.UNKNOWN;
@@ -77,15 +77,17 @@ final class SessionClientTest implements Clock, Members, Receiver, PulseListener
         MasterKeys.create(folder.resolve("keys"), new SecureRandom()),
         this);
     credentials = new NodeCredentials(folder, this);
-    maps = new KnownMap(folder);
+    maps = new ClusterMapCache(folder);
     var led = new ClusterMap(CLUSTER, 1, 1, Optional.of(NODE), maps.map().members(), 1);
     maps.offer(authorities.sign(new SignedMap.Notice(led, 1, 0)));
 
     port = new ControlPort(settings(folder, 0), credentials, this, this, this, Clock.system());
-    var facts =
-        new NodeFacts(() -> NodeUsage.UNKNOWN, () -> equipment, () -> 0, () -> LocalProblems.NONE);
+    var statusSources =
+        new NodeStatusSources(
+            () -> NodeUsage.UNKNOWN, () -> equipment, () -> 0, () -> LocalProblems.NONE);
     sessionClient =
-        new SessionClient(settings(folder, 7300), credentials, maps, port, facts, _ -> {}, this);
+        new SessionClient(
+            settings(folder, 7300), credentials, maps, port, statusSources, _ -> {}, this);
   }
 
   private static MemberSettings settings(Path folder, int controlPort) {
@@ -141,7 +143,7 @@ final class SessionClientTest implements Clock, Members, Receiver, PulseListener
   void withAnOlderLeaderOnlyUnreadableTaskKeysRenewASession(boolean unreadable, int keys) {
     if (unreadable) {
       assertThatThrownBy(
-              () -> credentials.seals().open(new JobId(new Id128(3, 3)), Entropy.secret()))
+              () -> credentials.sessionKeys().decrypt(new JobId(new Id128(3, 3)), Entropy.secret()))
           .isInstanceOf(MillraceException.class);
     }
     lastStepAfter(Duration.ofSeconds(5), Bytes.EMPTY);
@@ -156,12 +158,12 @@ final class SessionClientTest implements Clock, Members, Receiver, PulseListener
   }
 
   @Override
-  public Message answer(Identity from, Message request, Duration within) {
+  public Message handle(Identity from, Message request, Duration within) {
     if (request.type() == MessageType.HELLO) {
-      return greet(from, request);
+      return handleHello(from, request);
     }
     handshakes.add(Thread.currentThread());
-    return Ready.EXCHANGE.answer(
+    return Ready.EXCHANGE.handle(
         request,
         ready -> {
           said.add(ready);
@@ -170,8 +172,8 @@ final class SessionClientTest implements Clock, Members, Receiver, PulseListener
   }
 
   @Override
-  public Message greet(Identity from, Message request) {
-    return Hello.EXCHANGE.answer(
+  public Message handleHello(Identity from, Message request) {
+    return Hello.EXCHANGE.handle(
         request,
         hello ->
             new Hello.Welcome(
@@ -199,12 +201,12 @@ final class SessionClientTest implements Clock, Members, Receiver, PulseListener
   }
 
   @Override
-  public Condition condition() {
-    return new Condition(0, 0, 0, 0);
+  public NodeLoad load() {
+    return new NodeLoad(0, 0, 0, 0);
   }
 
   @Override
-  public void pulsed(NodeId node, Heartbeat.Pulse pulse) {}
+  public void onHeartbeat(NodeId node, Heartbeat.Ping ping) {}
 
   @Override
   public void echoed(NodeId master, Heartbeat.Echo echo) {}

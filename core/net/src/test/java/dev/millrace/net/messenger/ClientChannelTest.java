@@ -49,25 +49,25 @@ final class ClientChannelTest {
       new ClientKey(program.identity().node(), "test", Set.of(), program.keys().publicKey());
   private final ZmqMessenger listening = cluster.listening(gateway, Cluster.REPEATING);
   private final List<PatchedPeer> peers = new ArrayList<>();
-  private final BlockingQueue<Clients.Client> begun = new LinkedBlockingQueue<>();
+  private final BlockingQueue<ClientService.Client> begun = new LinkedBlockingQueue<>();
   private final Queue<DropReason> refusals = new ConcurrentLinkedQueue<>();
   private final CountDownLatch ended = new CountDownLatch(1);
   private long sequence;
 
-  private final class Recording implements Clients, Clients.Handler {
+  private final class Recording implements ClientService, ClientService.Handler {
     @Override
     public Optional<ClientKey> withKey(Bytes publicKey) {
       return Optional.of(key).filter(_ -> publicKey.equals(key.publicKey()));
     }
 
     @Override
-    public Clients.Handler begin(ClientKey shown, Clients.Client client) {
+    public ClientService.Handler begin(ClientKey shown, ClientService.Client client) {
       begun.add(client);
       return this;
     }
 
     @Override
-    public Message answer(Message request) {
+    public Message handle(Message request) {
       return Message.DONE;
     }
 
@@ -116,8 +116,8 @@ final class ClientChannelTest {
             message));
   }
 
-  private static Envelope.Whole receive(PatchedPeer peer) throws IOException {
-    return (Envelope.Whole)
+  private static Envelope.Valid receive(PatchedPeer peer) throws IOException {
+    return (Envelope.Valid)
         MessageCodec.read(List.of(peer.receive(), peer.receive(), peer.receive()));
   }
 
@@ -149,8 +149,8 @@ final class ClientChannelTest {
   void aWholePieceIsTakenOnceAndTheEndOfTheConnectionFailsTheRest() throws Exception {
     PatchedPeer peer = connect(program);
     ask(peer, REQUEST);
-    Clients.Client client = begun.take();
-    Future<Message> first = client.ask(REQUEST, Cluster.LONG);
+    ClientService.Client client = begun.take();
+    Future<Message> first = client.sendRequest(REQUEST, Cluster.LONG);
     long asked = receive(peer).call().requestId();
     var piece =
         new Message(
@@ -161,11 +161,12 @@ final class ClientChannelTest {
     assertThat(first.get()).isEqualTo(piece);
     assertThat(refusals).containsExactly(DropReason.UNASKED);
 
-    Future<Message> second = client.ask(REQUEST, Cluster.LONG);
+    Future<Message> second = client.sendRequest(REQUEST, Cluster.LONG);
     peer.close();
     ended.await();
     assertThatThrownBy(second::get).hasMessageContaining("has ended");
-    assertThatThrownBy(client.ask(REQUEST, Cluster.LONG)::get).hasMessageContaining("has ended");
+    assertThatThrownBy(client.sendRequest(REQUEST, Cluster.LONG)::get)
+        .hasMessageContaining("has ended");
   }
 
   /// Fails when the gateway takes 16 MiB, which is more than the buffers of TCP hold.
@@ -220,10 +221,10 @@ final class ClientChannelTest {
   void aPieceCannotBeAnsweredUnread() throws Exception {
     PatchedPeer peer = connect(program);
     ask(peer, REQUEST);
-    Clients.Client client = begun.take();
-    Future<Message> unread = client.ask(REQUEST, Cluster.LONG);
+    ClientService.Client client = begun.take();
+    Future<Message> unread = client.sendRequest(REQUEST, Cluster.LONG);
     long first = receive(peer).call().requestId();
-    Future<Message> next = client.ask(REQUEST, Cluster.LONG);
+    Future<Message> next = client.sendRequest(REQUEST, Cluster.LONG);
     receive(peer);
     send(peer, key.id(), first, Message.DONE);
     send(peer, key.id(), first + 1, Message.DONE);
@@ -247,7 +248,7 @@ final class ClientChannelTest {
   @Tag("slow")
   void connectionsThatShakeHandsTogetherDoNotPassTheLimit() throws Exception {
     PatchedPeer surplus = connect(program);
-    while (KeyKind.CLIENT.mayConnect(begun.size())) {
+    while (ControlPortAccess.CLIENT.mayConnect(begun.size())) {
       assertThat(ask(connect(program), REQUEST)).isEqualTo(Message.DONE);
     }
     assertThat(Failure.read(ask(surplus, REQUEST)).code()).isEqualTo(ErrorCode.BUSY);

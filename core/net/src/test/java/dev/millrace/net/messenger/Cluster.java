@@ -26,15 +26,15 @@ final class Cluster implements AutoCloseable {
   private static final ClusterId ID = new ClusterId(new Id128(1, 2));
 
   /// Answers with what it was told.
-  static final Receiver REPEATING =
-      new Receiver() {
+  static final RequestHandler REPEATING =
+      new RequestHandler() {
         @Override
-        public Message answer(Identity from, Message request, Duration within) {
+        public Message handle(Identity from, Message request, Duration within) {
           return request;
         }
 
         @Override
-        public Message greet(Identity claimed, Message hello) {
+        public Message handleHello(Identity claimed, Message hello) {
           return Message.of(MessageType.WELCOME, claimed.curveKey());
         }
       };
@@ -73,8 +73,8 @@ final class Cluster implements AutoCloseable {
     members.remove(node.keys().publicKey());
   }
 
-  ZmqMessenger listening(Node node, Receiver receiver) {
-    return open(node.self(0), Optional.of(loopback(0)), receiver, Clock.system());
+  ZmqMessenger listening(Node node, RequestHandler handler) {
+    return open(node.self(0), Optional.of(loopback(0)), handler, Clock.system());
   }
 
   ZmqMessenger connected(Node node, int generation, Node to, int port) {
@@ -85,9 +85,9 @@ final class Cluster implements AutoCloseable {
   }
 
   ZmqMessenger open(
-      LocalIdentity self, Optional<InetSocketAddress> listen, Receiver receiver, Clock clock) {
-    Members known =
-        new Members() {
+      LocalIdentity self, Optional<InetSocketAddress> listen, RequestHandler handler, Clock clock) {
+    MemberKeys known =
+        new MemberKeys() {
           @Override
           public Optional<Identity> withKey(Bytes curveKey) {
             return Optional.ofNullable(members.get(curveKey));
@@ -98,7 +98,7 @@ final class Cluster implements AutoCloseable {
             return mayOthersJoin;
           }
         };
-    ZmqMessenger messenger = new ZmqMessenger(self, listen, known, receiver, clock);
+    ZmqMessenger messenger = new ZmqMessenger(self, listen, known, handler, clock);
     open.add(messenger);
     return messenger;
   }

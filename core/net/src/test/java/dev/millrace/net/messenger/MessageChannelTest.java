@@ -27,10 +27,10 @@ final class MessageChannelTest {
 
   private final Identity peer = Cluster.Node.of(1).identity();
   private final CountDownLatch testEnds = new CountDownLatch(1);
-  private final Receiver hanging =
-      new Receiver() {
+  private final RequestHandler hanging =
+      new RequestHandler() {
         @Override
-        public Message answer(Identity from, Message request, Duration within) {
+        public Message handle(Identity from, Message request, Duration within) {
           try {
             testEnds.await();
           } catch (InterruptedException e) {
@@ -40,7 +40,7 @@ final class MessageChannelTest {
         }
 
         @Override
-        public Message greet(Identity claimed, Message hello) {
+        public Message handleHello(Identity claimed, Message hello) {
           return Message.DONE;
         }
       };
@@ -56,7 +56,7 @@ final class MessageChannelTest {
   }
 
   private boolean send(List<byte[]> frames) {
-    sent.add(((Envelope.Whole) MessageCodec.read(frames)).call());
+    sent.add(((Envelope.Valid) MessageCodec.read(frames)).call());
     return true;
   }
 
@@ -64,13 +64,13 @@ final class MessageChannelTest {
     Call call = new Call(requestId, correlationId, 1000, SESSION, ++sequence);
     return channel.receive(
         new MessengerState.Sender(peer, true, null),
-        new Envelope.Whole(peer.node(), call, message));
+        new Envelope.Valid(peer.node(), call, message));
   }
 
   private PendingRequest ask() {
     PendingRequest pendingRequest =
         new PendingRequest(Message.DONE, state.now() + Cluster.LONG.toNanos());
-    channel.ask(pendingRequest);
+    channel.sendRequest(pendingRequest);
     return pendingRequest;
   }
 

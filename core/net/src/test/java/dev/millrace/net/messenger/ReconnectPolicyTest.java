@@ -21,7 +21,7 @@ final class ReconnectPolicyTest {
 
   private void open() {
     assertThat(after(0)).isEqualTo(Step.CONNECT);
-    reconnects.heard(now);
+    reconnects.onMessageReceived(now);
   }
 
   @Test
@@ -30,7 +30,7 @@ final class ReconnectPolicyTest {
     assertThat(after(999)).isEqualTo(Step.NONE);
     assertThat(after(1)).isEqualTo(Step.ASK);
     assertThat(after(999)).isEqualTo(Step.NONE);
-    reconnects.heard(now);
+    reconnects.onMessageReceived(now);
     assertThat(after(999)).isEqualTo(Step.NONE);
     assertThat(after(1)).isEqualTo(Step.ASK);
   }
@@ -62,11 +62,11 @@ final class ReconnectPolicyTest {
   @Test
   void aConnectionHasLongerToOpenEachTime() {
     assertThat(after(0)).isEqualTo(Step.CONNECT);
-    reconnects.greeted(now);
+    reconnects.onGreeting(now);
     assertThat(after(2999)).isEqualTo(Step.NONE);
     assertThat(after(1)).isEqualTo(Step.CLOSE);
     assertThat(after(100)).isEqualTo(Step.CONNECT);
-    reconnects.greeted(now);
+    reconnects.onGreeting(now);
     assertThat(after(5999)).isEqualTo(Step.NONE);
     assertThat(after(1)).isEqualTo(Step.CLOSE);
   }
@@ -92,7 +92,7 @@ final class ReconnectPolicyTest {
     now += 1600 * MILLI;
     reconnects.isBack(now);
     assertThat(after(0)).isEqualTo(Step.CONNECT);
-    reconnects.greeted(now);
+    reconnects.onGreeting(now);
     reconnects.isBack(now + 1400 * MILLI);
     assertThat(after(1400)).isEqualTo(Step.NONE);
     now += 200 * MILLI;

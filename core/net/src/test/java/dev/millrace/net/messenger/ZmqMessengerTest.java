@@ -47,16 +47,16 @@ final class ZmqMessengerTest {
   private final ZmqMessenger listening =
       cluster.listening(
           master,
-          new Receiver() {
+          new RequestHandler() {
             @Override
-            public Message answer(Identity from, Message request, Duration within) {
+            public Message handle(Identity from, Message request, Duration within) {
               heard.add(from.node() + " " + new String(request.body().toArray(), UTF_8));
               return request;
             }
 
             @Override
-            public Message greet(Identity claimed, Message hello) {
-              return Cluster.REPEATING.greet(claimed, hello);
+            public Message handleHello(Identity claimed, Message hello) {
+              return Cluster.REPEATING.handleHello(claimed, hello);
             }
           });
   private final int port = listening.port().orElseThrow();
@@ -92,7 +92,7 @@ final class ZmqMessengerTest {
             threads.submit(() -> {
               for (int i = 0; i < 100; i++) {
                 Message message = message(number + "/" + i);
-                assertThat(asking.ask(master.identity(), message, LONG)).isEqualTo(message);
+                assertThat(asking.call(master.identity(), message, LONG)).isEqualTo(message);
               }
             }));
       }
@@ -184,24 +184,24 @@ final class ZmqMessengerTest {
     Cluster.Node unknownPeer = Cluster.Node.of(4);
     ZmqMessenger asking = cluster.connected(unknownPeer, 0, master, port);
     Message hello = Message.of(MessageType.HELLO, Bytes.EMPTY);
-    ThrowingCallable ready = () -> asking.ask(master.identity(), message("ready"), LONG);
+    ThrowingCallable ready = () -> asking.call(master.identity(), message("ready"), LONG);
 
     assertFails(ErrorCode.UNAUTHENTICATED, ready);
-    assertThat(asking.ask(master.identity(), hello, LONG).body())
+    assertThat(asking.call(master.identity(), hello, LONG).body())
         .isEqualTo(unknownPeer.keys().publicKey());
     assertFails(ErrorCode.UNAUTHENTICATED, ready);
     assertThat(heard).isEmpty();
 
     cluster.add(unknownPeer);
-    assertThat(asking.ask(master.identity(), message("ready"), LONG)).isEqualTo(message("ready"));
-    assertThat(listening.ask(unknownPeer.identity(), message("you"), LONG))
+    assertThat(asking.call(master.identity(), message("ready"), LONG)).isEqualTo(message("ready"));
+    assertThat(listening.call(unknownPeer.identity(), message("you"), LONG))
         .isEqualTo(message("you"));
 
     cluster.remove(unknownPeer);
     assertFails(ErrorCode.UNAUTHENTICATED, ready);
     assertFails(ErrorCode.UNAUTHENTICATED, ready);
     assertFails(
-        ErrorCode.UNAVAILABLE, () -> listening.ask(unknownPeer.identity(), message("you"), LONG));
+        ErrorCode.UNAVAILABLE, () -> listening.call(unknownPeer.identity(), message("you"), LONG));
   }
 
   @Test
@@ -220,7 +220,7 @@ final class ZmqMessengerTest {
     cluster.letOthersJoin(false);
     ZmqMessenger asking = cluster.connected(unknownPeer, 0, master, port);
     assertFails(
-        ErrorCode.UNAVAILABLE, () -> asking.ask(master.identity(), message("let me in"), LONG));
+        ErrorCode.UNAVAILABLE, () -> asking.call(master.identity(), message("let me in"), LONG));
     cluster.add(unknownPeer);
     askUntilConnected(asking);
   }
@@ -229,9 +229,10 @@ final class ZmqMessengerTest {
   void aMasterWithAnotherKeyIsNotTalkedTo() {
     Cluster.Node other = new Cluster.Node(Cluster.Node.of(1).identity(), master.keys());
     ZmqMessenger asking = cluster.connected(node, 0, other, port);
-    assertFails(ErrorCode.UNAVAILABLE, () -> asking.ask(other.identity(), message("secret"), LONG));
+    assertFails(
+        ErrorCode.UNAVAILABLE, () -> asking.call(other.identity(), message("secret"), LONG));
     asking.connect(Map.of(master.identity(), loopback(port)));
-    assertThat(asking.ask(master.identity(), message("open"), LONG)).isEqualTo(message("open"));
+    assertThat(asking.call(master.identity(), message("open"), LONG)).isEqualTo(message("open"));
     assertThat(heard).hasSize(1);
   }
 
@@ -243,7 +244,7 @@ final class ZmqMessengerTest {
       free = taken.getLocalPort();
     }
     ZmqMessenger asking = cluster.connected(node, 0, later, free);
-    ThrowingCallable ask = () -> asking.ask(later.identity(), message("there?"), LONG);
+    ThrowingCallable ask = () -> asking.call(later.identity(), message("there?"), LONG);
     assertFails(ErrorCode.UNAVAILABLE, ask);
     cluster.open(later.self(0), Optional.of(loopback(free)), Cluster.REPEATING, Clock.system());
     askUntilConnected(asking, later);
@@ -256,7 +257,7 @@ final class ZmqMessengerTest {
       ZmqMessenger asking = cluster.connected(node, 0, master, cable.port());
       askUntilConnected(asking);
       cable.cut();
-      assertThatThrownBy(() -> asking.ask(master.identity(), message("late"), LONG))
+      assertThatThrownBy(() -> asking.call(master.identity(), message("late"), LONG))
           .hasMessageContainingAll("silent for too long", "may have been carried out");
       cable.mend();
       askUntilConnected(asking);
@@ -269,11 +270,11 @@ final class ZmqMessengerTest {
   @Test
   void aNodeThatStartsAgainReplacesItsLastLife() {
     try (ZmqMessenger first = cluster.connected(node, 1, master, port)) {
-      first.ask(master.identity(), message("first"), LONG);
+      first.call(master.identity(), message("first"), LONG);
       ZmqMessenger second = cluster.connected(node, 2, master, port);
-      second.ask(master.identity(), message("second"), LONG);
-      assertThat(listening.ask(node.identity(), message("you"), LONG)).isEqualTo(message("you"));
-      first.tell(master.identity(), message("ghost"));
+      second.call(master.identity(), message("second"), LONG);
+      assertThat(listening.call(node.identity(), message("you"), LONG)).isEqualTo(message("you"));
+      first.sendOneWay(master.identity(), message("ghost"));
       awaitStaleMessage(second);
       assertThat(heard).noneMatch(message -> message.endsWith("ghost"));
     }
@@ -333,7 +334,7 @@ final class ZmqMessengerTest {
   private static void askUntilConnected(ZmqMessenger asking, Cluster.Node peer) {
     while (true) {
       try {
-        assertThat(asking.ask(peer.identity(), message("good"), LONG)).isEqualTo(message("good"));
+        assertThat(asking.call(peer.identity(), message("good"), LONG)).isEqualTo(message("good"));
         return;
       } catch (MillraceException e) {
         assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE);

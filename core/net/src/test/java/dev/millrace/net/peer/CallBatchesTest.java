@@ -82,7 +82,7 @@ final class CallBatchesTest implements Peers {
     Waits.pause("network", Duration.ofMillis(5));
     byte[] bytes = procedure.request().write(request);
     if (!BatchCalls.isBatch(procedure.path())) {
-      return procedure.answer().read(answer(bytes));
+      return procedure.response().read(answer(bytes));
     }
     var batched = BatchCalls.of(SINGLE);
     List<byte[]> requests = batched.request().read(bytes);
@@ -91,8 +91,8 @@ final class CallBatchesTest implements Peers {
       throw new MillraceException(batchFailure.get(), "batch");
     }
     return procedure
-        .answer()
-        .read(batched.answer().write(CallBatches.inParallel(requests, CallBatchesTest::answer)));
+        .response()
+        .read(batched.response().write(CallBatches.inParallel(requests, CallBatchesTest::answer)));
   }
 
   @Override

@@ -7,7 +7,7 @@ import dev.millrace.base.Text;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.wire.Crc;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,45 +20,46 @@ final class StripeCoderTest {
   private static final StoragePolicy.Erasure POLICY = new StoragePolicy.Erasure(3, 2);
   private static final ChunkId ID = new ChunkId(5, 9);
 
-  private static SealedChunk chunk(int plainBytes) {
-    byte[] sealed = new byte[SealedChunk.sealedLength(plainBytes)];
-    new SplittableRandom(plainBytes).nextBytes(sealed);
-    return new SealedChunk(ID, plainBytes, Bytes.copyOf(new byte[] {1, 2}), sealed, sealed.length);
+  private static EncryptedChunk chunk(int plainBytes) {
+    byte[] encrypted = new byte[EncryptedChunk.encryptedLength(plainBytes)];
+    new SplittableRandom(plainBytes).nextBytes(encrypted);
+    return new EncryptedChunk(
+        ID, plainBytes, Bytes.copyOf(new byte[] {1, 2}), encrypted, encrypted.length);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 131_073, 4 * 131_072 + 5})
   void usedBuffersGiveTheSameShardsAndLeaveTheChunkAlone(int plainBytes) {
-    SealedChunk chunk = chunk(plainBytes);
-    byte[][] used = new byte[POLICY.members() - 1][chunk.sealedBytes()];
+    EncryptedChunk chunk = chunk(plainBytes);
+    byte[][] used = new byte[POLICY.members() - 1][chunk.encryptedBytes()];
     Arrays.stream(used).forEach(buffer -> Arrays.fill(buffer, (byte) 7));
 
-    List<SealedChunk> shards = StripeCoder.cut(chunk, POLICY, used);
+    List<EncryptedChunk> shards = StripeCoder.cut(chunk, POLICY, used);
 
     assertThat(chunk.buffer()).isEqualTo(chunk(plainBytes).buffer());
-    assertThat(shards.stream().map(StripeCoderTest::sealed))
+    assertThat(shards.stream().map(StripeCoderTest::encrypted))
         .containsExactlyElementsOf(
-            StripeCoder.cut(chunk, POLICY).stream().map(StripeCoderTest::sealed).toList());
+            StripeCoder.cut(chunk, POLICY).stream().map(StripeCoderTest::encrypted).toList());
   }
 
-  private static Bytes sealed(SealedChunk shard) {
-    return Bytes.copyOf(shard.buffer(), 0, shard.sealedBytes());
+  private static Bytes encrypted(EncryptedChunk shard) {
+    return Bytes.copyOf(shard.buffer(), 0, shard.encryptedBytes());
   }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 131_072, 131_073, 3 * 131_072, 4 * 131_072 + 5})
   void anyThreeOfFiveShardsGiveTheChunk(int plainBytes) {
-    SealedChunk chunk = chunk(plainBytes);
-    List<SealedChunk> shards = StripeCoder.cut(chunk, POLICY);
+    EncryptedChunk chunk = chunk(plainBytes);
+    List<EncryptedChunk> shards = StripeCoder.cut(chunk, POLICY);
     for (int first = 0; first < 5; first++) {
       for (int second = first + 1; second < 5; second++) {
-        List<SealedChunk> left = new ArrayList<>(shards);
+        List<EncryptedChunk> left = new ArrayList<>(shards);
         left.remove(second);
         left.remove(first);
-        SealedChunk joined = StripeCoder.join(left).orElseThrow();
+        EncryptedChunk joined = StripeCoder.join(left).orElseThrow();
         assertThat(joined)
-            .returns(ID, SealedChunk::id)
-            .returns(chunk.recovery(), SealedChunk::recovery);
+            .returns(ID, EncryptedChunk::id)
+            .returns(chunk.recovery(), EncryptedChunk::recovery);
         assertThat(Arrays.mismatch(joined.buffer(), chunk.buffer())).isEqualTo(-1);
       }
     }
@@ -66,8 +67,8 @@ final class StripeCoderTest {
 
   @Test
   void aShardWithWrongBytesIsNoticedAndLeftOut() {
-    SealedChunk chunk = chunk(400_000);
-    List<SealedChunk> shards = StripeCoder.cut(chunk, POLICY);
+    EncryptedChunk chunk = chunk(400_000);
+    List<EncryptedChunk> shards = StripeCoder.cut(chunk, POLICY);
     shards.get(1).buffer()[7] ^= 1;
     ChunkAssembly assembly = new ChunkAssembly();
     shards.subList(0, 3).forEach(shard -> assertThat(assembly.add(shard)).isEmpty());
@@ -77,18 +78,19 @@ final class StripeCoderTest {
   /// Stored shards must stay readable, so these values never change.
   @Test
   void theShardsOfFormat8() {
-    byte[] sealed = new byte[SealedChunk.sealedLength(300_000)];
-    for (int i = 0; i < sealed.length; i++) {
-      sealed[i] = (byte) (i % 251);
+    byte[] encrypted = new byte[EncryptedChunk.encryptedLength(300_000)];
+    for (int i = 0; i < encrypted.length; i++) {
+      encrypted[i] = (byte) (i % 251);
     }
-    SealedChunk chunk =
-        new SealedChunk(ID, 300_000, Bytes.copyOf(new byte[] {1, 2}), sealed, sealed.length);
-    List<SealedChunk> shards = StripeCoder.cut(chunk, new StoragePolicy.Erasure(4, 2));
+    EncryptedChunk chunk =
+        new EncryptedChunk(
+            ID, 300_000, Bytes.copyOf(new byte[] {1, 2}), encrypted, encrypted.length);
+    List<EncryptedChunk> shards = StripeCoder.cut(chunk, new StoragePolicy.Erasure(4, 2));
     assertThat(shards)
         .map(it ->
             "%s %d %08x"
                 .formatted(
-                    it.id().volume(), it.plainBytes(), Crc.of(it.buffer(), 0, it.sealedBytes())))
+                    it.id().volume(), it.plainBytes(), Crc.of(it.buffer(), 0, it.encryptedBytes())))
         .containsExactly(
             "2300000000000005 131072 bb7863cd",
             "2301000000000005 131072 69d72c74",
@@ -97,6 +99,6 @@ final class StripeCoderTest {
             "2304000000000005 131072 a66b42c9",
             "2305000000000005 131072 dfc3e027");
     assertThat(Text.hex(shards.getLast().recovery().toArray()))
-        .isEqualTo("03000493e0%08x0102", Crc.of(sealed, 0, sealed.length));
+        .isEqualTo("03000493e0%08x0102", Crc.of(encrypted, 0, encrypted.length));
   }
 }

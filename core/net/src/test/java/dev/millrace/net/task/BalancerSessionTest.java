@@ -8,9 +8,9 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.task.AttemptId;
-import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.Resources;
 import dev.millrace.model.task.TaskReport;
+import dev.millrace.model.task.WorkerDirective;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.wire.task.WorkerEvent;
 import dev.millrace.wire.task.WorkerRequest;
@@ -31,8 +31,8 @@ final class BalancerSessionTest {
   private static final long PROCESS = 5;
   private static final NodeId NODE = new NodeId(new Id128(1, 1));
 
-  private static Directive cancel(int number) {
-    return new Directive.Cancel(NODE, new AttemptId(1, number));
+  private static WorkerDirective cancel(int number) {
+    return new WorkerDirective.Cancel(NODE, new AttemptId(1, number));
   }
 
   private static WorkerStatus status(long process, long taken, long skipped) {
@@ -76,15 +76,15 @@ final class BalancerSessionTest {
     }
 
     private void arrive(WorkerRequest request) {
-      if (host.take(request)) {
-        for (Directive directive : request.directives()) {
-          AttemptId attempt = ((Directive.Cancel) directive).attempt();
+      if (host.acknowledge(request)) {
+        for (WorkerDirective directive : request.directives()) {
+          AttemptId attempt = ((WorkerDirective.Cancel) directive).attempt();
           host.begin(NODE, attempt);
           host.report(NODE, TaskReport.Failed.cancelled(attempt, new TaskId(0, 0)));
         }
       }
-      WorkerStatus status = host.answer(PROCESS, List.of());
-      network.add(() -> balancer.hear(status).forEach(this::hear));
+      WorkerStatus status = host.response(PROCESS, List.of());
+      network.add(() -> balancer.onResponse(status).forEach(this::hear));
     }
 
     private void hear(WorkerEvent event) {
@@ -104,42 +104,43 @@ final class BalancerSessionTest {
       assertThat(simulation.heard)
           .as("seed %d", seed)
           .isEqualTo(LongStream.range(0, DIRECTIVES).boxed().toList());
-      simulation.host.take(simulation.balancer.poll());
-      assertThat(simulation.host.answer(PROCESS, List.of()).events()).isEmpty();
+      simulation.host.acknowledge(simulation.balancer.poll());
+      assertThat(simulation.host.response(PROCESS, List.of()).events()).isEmpty();
     }
   }
 
   @Test
   void anAnswerThatDoesNotContinueTheSessionIsRefused() {
     BalancerSession balancer = new BalancerSession(1, 1);
-    balancer.hear(status(PROCESS, 0, 0));
+    balancer.onResponse(status(PROCESS, 0, 0));
     for (WorkerStatus wrong :
         List.of(status(PROCESS + 1, 0, 0), status(PROCESS, 1, 0), status(PROCESS, 0, 1))) {
-      assertThatThrownBy(() -> balancer.hear(wrong)).hasMessageContaining("does not continue");
+      assertThatThrownBy(() -> balancer.onResponse(wrong))
+          .hasMessageContaining("does not continue");
     }
   }
 
   @Test
   void theOldestDirectivesWaitForALostHostAndGoInBatches() {
     BalancerSession balancer = new BalancerSession(1, 1);
-    List<Directive> all =
+    List<WorkerDirective> all =
         IntStream.range(0, 2 * BalancerSession.KEPT_DIRECTIVES)
             .mapToObj(BalancerSessionTest::cancel)
             .toList();
-    balancer.hear(status(PROCESS, 0, 0));
+    balancer.onResponse(status(PROCESS, 0, 0));
     balancer.add(all.getFirst());
     WorkerRequest unanswered = balancer.nextBatch();
     balancer.restart(2);
     all.stream().skip(1).forEach(balancer::add);
     assertThat(balancer.awaits(unanswered)).isFalse();
 
-    List<Directive> sent = new ArrayList<>();
-    balancer.hear(status(PROCESS, 0, 0));
+    List<WorkerDirective> sent = new ArrayList<>();
+    balancer.onResponse(status(PROCESS, 0, 0));
     while (balancer.hasBatch()) {
       WorkerRequest batch = balancer.nextBatch();
       assertThat(batch.directives()).hasSize(BalancerSession.BATCH_ENTRIES);
       sent.addAll(batch.directives());
-      balancer.hear(status(PROCESS, batch.batch(), 0));
+      balancer.onResponse(status(PROCESS, batch.batch(), 0));
     }
     assertThat(sent).isEqualTo(all.subList(0, BalancerSession.KEPT_DIRECTIVES));
   }

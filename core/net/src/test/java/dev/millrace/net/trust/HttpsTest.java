@@ -11,8 +11,8 @@ import dev.millrace.http.Exchange;
 import dev.millrace.http.HttpConfig;
 import dev.millrace.http.HttpLimits;
 import dev.millrace.http.HttpServer;
-import dev.millrace.http.Proxies;
 import dev.millrace.http.Response;
+import dev.millrace.http.TrustedProxies;
 import dev.millrace.http.client.Call;
 import dev.millrace.http.client.ConnectionPool;
 import dev.millrace.http.client.ConnectionTimeout;
@@ -52,7 +52,7 @@ final class HttpsTest {
               Optional.empty(),
               Optional.of(context(root, node(100))),
               Optional.empty(),
-              Proxies.NONE,
+              TrustedProxies.NONE,
               HttpLimits.standard()),
           HttpsTest::answer,
           (status, code, _) -> Response.of(status, "text/plain", code.name().getBytes(UTF_8)),
@@ -129,13 +129,13 @@ final class HttpsTest {
     try (ConnectionPool connections =
         new ConnectionPool(HOST, server.port(), context(root, node(7)))) {
       HttpConnection connection = connections.connect();
-      assertThat(connection.answerWaits()).isFalse();
+      assertThat(connection.isResponsePending()).isFalse();
       connection.send(call(0), "Host: x\r\n", new byte[0], 0);
-      while (!connection.answerWaits()) {
+      while (!connection.isResponsePending()) {
         Thread.onSpinWait();
       }
       assertThat(connection.receive("POST").status()).isEqualTo(200);
-      assertThat(connection.answerWaits()).isFalse();
+      assertThat(connection.isResponsePending()).isFalse();
     }
   }
 

@@ -4,8 +4,8 @@ import dev.millrace.base.Check;
 import dev.millrace.base.Limits;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.VolumeId;
-import dev.millrace.wire.SealedChunk;
-import dev.millrace.wire.volume.RecordShape;
+import dev.millrace.wire.EncryptedChunk;
+import dev.millrace.wire.volume.RecordLayout;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -19,7 +19,7 @@ public record Access(
     Operation operation, VolumeId volume, long epoch, Optional<ChunkId> only, int mostBytes) {
   /// The longest body of any request: the largest chunk with the largest recovery header.
   public static final int CHUNK_BODY_BYTES =
-      SealedChunk.sealedLength(Limits.CHUNK_BYTES) + RecordShape.MAX_RECOVERY_BYTES;
+      EncryptedChunk.encryptedLength(Limits.CHUNK_BYTES) + RecordLayout.MAX_RECOVERY_BYTES;
 
   /// An operation on chunks, with the number that encodes it in a [ChunkToken].
   public enum Operation {

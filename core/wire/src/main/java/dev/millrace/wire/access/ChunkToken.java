@@ -53,7 +53,7 @@ public record ChunkToken(Access access, NodeId client, int start, int keyNumber,
   /// Whether the token could have been issued for the current run of its storage node.
   ///
   /// @param generation the node's generation, or 0 until its start has been granted
-  public boolean suits(int generation) {
+  public boolean matchesNodeRun(int generation) {
     return start == 0 || (generation > 0 && start == markOf(generation));
   }
 

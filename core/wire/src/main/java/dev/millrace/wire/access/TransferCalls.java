@@ -42,7 +42,7 @@ public final class TransferCalls {
   /// @param target the number of copies that the policy requires
   /// @param reason why the volume has fewer members, or why there is no volume
   /// @param logMillis the time of the last log entry that the leader has applied
-  public record LeaseAnswer(
+  public record LeaseResponse(
       Optional<Volume> volume, Duration lifetime, int target, String reason, long logMillis) {
     public Optional<Shortfall> shortfall() {
       return volume
@@ -59,7 +59,7 @@ public final class TransferCalls {
   ///
   /// @param lost the requested chunks that are lost
   /// @param lossesPossible whether any chunk in the cluster may be lost
-  public record ShortfallAnswer(
+  public record ShortfallResponse(
       Optional<Shortfall> shortfall, Set<ChunkId> lost, boolean lossesPossible) {}
 
   /// Reports that a volume member failed to store a chunk.
@@ -102,7 +102,7 @@ public final class TransferCalls {
                   new KeyName(message.getLineage(), message.getMasterKey(), message.getNumber())),
           Codec.BYTES);
 
-  public static final Procedure<LeaseRequest, LeaseAnswer> LEASE =
+  public static final Procedure<LeaseRequest, LeaseResponse> LEASE =
       new Procedure<>(
           Service.LEASES,
           "volume",
@@ -134,7 +134,7 @@ public final class TransferCalls {
           Codec.of(Policy.parser(), ValueCodec::write, ValueCodec::read),
           Codec.NOTHING);
 
-  public static final Procedure<ShortfallRequest, ShortfallAnswer> SHORTFALL =
+  public static final Procedure<ShortfallRequest, ShortfallResponse> SHORTFALL =
       new Procedure<>(
           Service.MEMBERS,
           "shortfall",
@@ -175,12 +175,14 @@ public final class TransferCalls {
         .build();
   }
 
-  private static TransferMessages.ShortfallAnswer write(ShortfallAnswer answer) {
+  private static TransferMessages.ShortfallAnswer write(ShortfallResponse shortfallResponse) {
     TransferMessages.ShortfallAnswer.Builder message =
         TransferMessages.ShortfallAnswer.newBuilder()
-            .addAllLost(answer.lost().stream().map(TransferCalls::write).toList())
-            .setLossesPossible(answer.lossesPossible());
-    answer.shortfall().ifPresent(shortfall -> message.setShortfall(ValueCodec.write(shortfall)));
+            .addAllLost(shortfallResponse.lost().stream().map(TransferCalls::write).toList())
+            .setLossesPossible(shortfallResponse.lossesPossible());
+    shortfallResponse
+        .shortfall()
+        .ifPresent(shortfall -> message.setShortfall(ValueCodec.write(shortfall)));
     return message.build();
   }
 
@@ -215,14 +217,14 @@ public final class TransferCalls {
         .build();
   }
 
-  private static TransferMessages.LeaseAnswer write(LeaseAnswer answer) {
+  private static TransferMessages.LeaseAnswer write(LeaseResponse leaseResponse) {
     TransferMessages.LeaseAnswer.Builder message =
         TransferMessages.LeaseAnswer.newBuilder()
-            .setLifeMillis(answer.lifetime().toMillis())
-            .setTarget(answer.target())
-            .setReason(answer.reason())
-            .setLogMillis(answer.logMillis());
-    answer.volume().ifPresent(volume -> message.setVolume(RowCodec.message(volume)));
+            .setLifeMillis(leaseResponse.lifetime().toMillis())
+            .setTarget(leaseResponse.target())
+            .setReason(leaseResponse.reason())
+            .setLogMillis(leaseResponse.logMillis());
+    leaseResponse.volume().ifPresent(volume -> message.setVolume(RowCodec.message(volume)));
     return message.build();
   }
 
@@ -259,8 +261,8 @@ public final class TransferCalls {
             .collect(Collectors.toUnmodifiableSet()));
   }
 
-  private static LeaseAnswer read(TransferMessages.LeaseAnswer message) {
-    return new LeaseAnswer(
+  private static LeaseResponse read(TransferMessages.LeaseAnswer message) {
+    return new LeaseResponse(
         message.hasVolume()
             ? Optional.of(RowCodec.fromProto(message.getVolume()))
             : Optional.empty(),
@@ -289,8 +291,8 @@ public final class TransferCalls {
             .toList());
   }
 
-  private static ShortfallAnswer read(TransferMessages.ShortfallAnswer message) {
-    return new ShortfallAnswer(
+  private static ShortfallResponse read(TransferMessages.ShortfallAnswer message) {
+    return new ShortfallResponse(
         message.hasShortfall()
             ? Optional.of(ValueCodec.read(message.getShortfall()))
             : Optional.empty(),

@@ -45,7 +45,7 @@ public final class CallCodec {
   /// The maximum size of a response. The largest responses have a single entry: either a job with
   /// its inputs, which arrived in one command, or a job's result with its parts, which arrived in
   /// two.
-  public static final int ANSWER_BYTES = 2 * CALL_BYTES;
+  public static final int RESPONSE_BYTES = 2 * CALL_BYTES;
 
   static final int CRC_BYTES = Integer.BYTES;
 
@@ -57,7 +57,7 @@ public final class CallCodec {
     record Execution(CommandId id, CatalogCommand<?> command) implements Call {}
 
     /// A read-only query.
-    record Question(CatalogQuery<?> query) implements Call {}
+    record Read(CatalogQuery<?> query) implements Call {}
   }
 
   /// The bytes of a call with a command.
@@ -110,7 +110,7 @@ public final class CallCodec {
                       .orElseThrow(() -> ValueCodec.corrupt("a command without an id", null)),
                   CommandCodec.read(command));
             }
-            case QUERY -> new Call.Question(QueryCodec.read(message.getQuery()));
+            case QUERY -> new Call.Read(QueryCodec.read(message.getQuery()));
             case KIND_NOT_SET -> throw ValueCodec.newer("a call");
           };
         });
@@ -119,37 +119,37 @@ public final class CallCodec {
   /// Encodes the response to a command that returned `result`.
   ///
   /// @throws MillraceException TOO_LARGE
-  public static <R> byte[] answer(CatalogCommand<R> command, R result) {
-    return bytes("an answer", AnswerCodec.write(command, result), ANSWER_BYTES);
+  public static <R> byte[] response(CatalogCommand<R> command, R result) {
+    return bytes("an answer", ResultCodec.write(command, result), RESPONSE_BYTES);
   }
 
   /// Encodes the response to a query.
   ///
   /// @throws MillraceException TOO_LARGE
-  public static <R> byte[] answer(CatalogQuery<R> query, R result) {
-    return answer(query, result, new ReadBarrier());
+  public static <R> byte[] response(CatalogQuery<R> query, R result) {
+    return response(query, result, new ReadBarrier());
   }
 
   /// Encodes the response to a query, including the read barrier that the query passed.
-  public static <R> byte[] answer(CatalogQuery<R> query, R result, ReadBarrier barrier) {
-    return bytes("an answer", with(AnswerCodec.write(query, result), barrier), ANSWER_BYTES);
+  public static <R> byte[] response(CatalogQuery<R> query, R result, ReadBarrier barrier) {
+    return bytes("an answer", with(ResultCodec.write(query, result), barrier), RESPONSE_BYTES);
   }
 
   /// Encodes the response to a failed call.
-  public static byte[] answer(MillraceException failure) {
-    return answer(failure, new ReadBarrier());
+  public static byte[] response(MillraceException failure) {
+    return response(failure, new ReadBarrier());
   }
 
   /// Encodes the response to a failed call, including the read barrier that it passed.
-  public static byte[] answer(MillraceException failure, ReadBarrier barrier) {
-    return bytes("a failure", with(AnswerCodec.write(failure), barrier), ANSWER_BYTES);
+  public static byte[] response(MillraceException failure, ReadBarrier barrier) {
+    return bytes("a failure", with(ResultCodec.write(failure), barrier), RESPONSE_BYTES);
   }
 
   /// Adds the read barrier to a response, unless that would exceed the size limit.
   private static Answer with(Answer answer, ReadBarrier barrier) {
     return write(barrier)
         .map(point -> answer.toBuilder().setBarrier(point).build())
-        .filter(larger -> larger.getSerializedSize() <= ANSWER_BYTES - CRC_BYTES)
+        .filter(larger -> larger.getSerializedSize() <= RESPONSE_BYTES - CRC_BYTES)
         .orElse(answer);
   }
 
@@ -167,34 +167,34 @@ public final class CallCodec {
   ///
   /// @throws MillraceException the command's own failure, or TIMEOUT if this release can't decode
   ///   the response, because the command may still have been executed
-  public static <R> R readAnswer(CatalogCommand<R> command, byte[] bytes) {
-    Answer answer = readAnswer(ErrorCode.TIMEOUT, bytes, new ReadBarrier());
-    return reading("an answer", ErrorCode.TIMEOUT, () -> AnswerCodec.read(command, answer));
+  public static <R> R readResponse(CatalogCommand<R> command, byte[] bytes) {
+    Answer answer = readResponse(ErrorCode.TIMEOUT, bytes, new ReadBarrier());
+    return reading("an answer", ErrorCode.TIMEOUT, () -> ResultCodec.read(command, answer));
   }
 
   /// Decodes a query's result.
   ///
   /// @throws MillraceException the query's own failure; IO_ERROR if the bytes are not a response to
   ///   it; or HOME_VERSION if only a newer release can read the response
-  public static <R> R readAnswer(CatalogQuery<R> query, byte[] bytes) {
-    return readAnswer(query, bytes, new ReadBarrier());
+  public static <R> R readResponse(CatalogQuery<R> query, byte[] bytes) {
+    return readResponse(query, bytes, new ReadBarrier());
   }
 
   /// Decodes a query's result, and sets `barrier` from the response, even if the query failed.
-  public static <R> R readAnswer(CatalogQuery<R> query, byte[] bytes, ReadBarrier barrier) {
-    Answer answer = readAnswer(ErrorCode.IO_ERROR, bytes, barrier);
-    return reading("an answer", ErrorCode.IO_ERROR, () -> AnswerCodec.read(query, answer));
+  public static <R> R readResponse(CatalogQuery<R> query, byte[] bytes, ReadBarrier barrier) {
+    Answer answer = readResponse(ErrorCode.IO_ERROR, bytes, barrier);
+    return reading("an answer", ErrorCode.IO_ERROR, () -> ResultCodec.read(query, answer));
   }
 
   /// Decodes a response, and throws if it is a failure.
   ///
   /// @param unreadable the error code to use if the bytes can't be decoded
-  private static Answer readAnswer(ErrorCode unreadable, byte[] bytes, ReadBarrier barrier) {
+  private static Answer readResponse(ErrorCode unreadable, byte[] bytes, ReadBarrier barrier) {
     Answer answer =
-        reading("an answer", unreadable, () -> parse(bytes, ANSWER_BYTES, Answer.parser()));
+        reading("an answer", unreadable, () -> parse(bytes, RESPONSE_BYTES, Answer.parser()));
     barrier.set(answer.hasBarrier() ? read(answer.getBarrier()) : Optional.empty());
     if (answer.hasFailure()) {
-      throw AnswerCodec.failure(answer.getFailure());
+      throw ResultCodec.failure(answer.getFailure());
     }
     return answer;
   }

@@ -13,14 +13,14 @@ import java.util.OptionalLong;
 
 /// Converts general records, their changes and their queries to messages, and back.
 final class GeneralRecordCodec {
-  static final AnswerForm<StoredRecord> RECORD =
-      new AnswerForm<>(
+  static final ResultEncoding<StoredRecord> RECORD =
+      new ResultEncoding<>(
           Answer.KindCase.RECORD,
           (answer, record) -> answer.setRecord(message(record)),
           answer -> fromProto(answer.getRecord()));
 
-  static final AnswerForm<Page<StoredRecord>> RECORDS =
-      new AnswerForm<>(
+  static final ResultEncoding<Page<StoredRecord>> RECORDS =
+      new ResultEncoding<>(
           Answer.KindCase.RECORDS,
           (answer, page) ->
               answer.setRecords(

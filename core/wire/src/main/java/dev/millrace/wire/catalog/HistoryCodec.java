@@ -158,8 +158,8 @@ public final class HistoryCodec {
     return ByteString.copyFrom(write(history));
   }
 
-  static AnswerForm<JobHistory> form() {
-    return new AnswerForm<>(
+  static ResultEncoding<JobHistory> encoding() {
+    return new ResultEncoding<>(
         Answer.KindCase.HISTORY,
         (answer, history) -> answer.setHistory(field(history)),
         answer -> read(answer.getHistory()));

@@ -12,8 +12,8 @@ import java.util.Optional;
 /// Encodes the queries that list or count jobs, and the job counts. All these queries share one
 /// message type, because a master of release 0.2 would reject a new `oneof` case.
 public final class JobListCodec {
-  static final AnswerForm<Optional<JobCounts>> COUNTS =
-      new AnswerForm<>(
+  static final ResultEncoding<Optional<JobCounts>> COUNTS =
+      new ResultEncoding<>(
           Answer.KindCase.JOBS,
           (answer, counts) -> {
             Answer.Jobs.Builder jobs = Answer.Jobs.newBuilder().setLast(true);

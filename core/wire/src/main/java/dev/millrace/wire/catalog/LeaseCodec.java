@@ -46,8 +46,8 @@ public final class LeaseCodec {
     return ByteString.copyFrom(write(lease));
   }
 
-  static AnswerForm<List<Lease>> listForm() {
-    return new AnswerForm<>(
+  static ResultEncoding<List<Lease>> listForm() {
+    return new ResultEncoding<>(
         Answer.KindCase.LEASES,
         (answer, leases) ->
             answer.setLeases(

@@ -10,26 +10,26 @@ import dev.millrace.wire.proto.ObjectCommandRow;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The part of [CommandCodec] and [AnswerCodec] for an [ObjectCommand].
+/// The part of [CommandCodec] and [ResultCodec] for an [ObjectCommand].
 final class ObjectCommandCodec {
-  private static final AnswerForm<ObjectCommand.Deletion> DELETION =
-      new AnswerForm<>(
+  private static final ResultEncoding<ObjectCommand.Deletion> DELETION =
+      new ResultEncoding<>(
           Answer.KindCase.COUNT,
           (answer, deletion) -> answer.setCount(deletion.number()),
           answer -> ObjectCommand.Deletion.ofNumber(answer.getCount()));
 
   private ObjectCommandCodec() {}
 
-  static AnswerForm<?> form(ObjectCommand<?> command) {
+  static ResultEncoding<?> encoding(ObjectCommand<?> command) {
     return switch (command) {
-      case ObjectCommand.MakeBucket _, ObjectCommand.Configure _ -> AnswerForm.BUCKET;
+      case ObjectCommand.MakeBucket _, ObjectCommand.Configure _ -> ResultEncoding.BUCKET;
       case ObjectCommand.Put _, ObjectCommand.Amend _, ObjectCommand.ImportObject _ ->
-          AnswerForm.STORED;
+          ResultEncoding.STORED;
       case ObjectCommand.ImportMarker _,
           ObjectCommand.Promote _,
           ObjectCommand.ImportDetails _,
           ObjectCommand.Move _ ->
-          AnswerForm.DONE;
+          ResultEncoding.DONE;
       case ObjectCommand.Delete _ -> DELETION;
     };
   }

@@ -89,7 +89,7 @@ public final class ProvenanceCodec {
             .setProgram(ProgramCodec.write(result.program()))
             .setProgramDigest(ValueCodec.write(result.programDigest().value()))
             .addAllNodes(nodes(result.nodes()));
-    switch (result.answer()) {
+    switch (result.location()) {
       case RecordedResult.One one -> row.setAnswer(ValueCodec.write(one.version()));
       case RecordedResult.Many many ->
           row.setFiles(
@@ -132,10 +132,10 @@ public final class ProvenanceCodec {
         ProgramCodec.read(row.getProgram()),
         digest(row.getProgramDigest()),
         nodesOf(row.getNodesList()),
-        answer(row));
+        location(row));
   }
 
-  private static RecordedResult.Answer answer(ResultRow row) {
+  private static RecordedResult.Location location(ResultRow row) {
     return row.hasFiles()
         ? new RecordedResult.Many(
             new ObjectKey(row.getFiles().getPrefix()), unpacked(row.getFiles().getVersions()))

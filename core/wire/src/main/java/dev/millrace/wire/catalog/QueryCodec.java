@@ -84,7 +84,7 @@ public final class QueryCodec {
       case CatalogQuery.FindResult find ->
           message.setFindResult(
               Query.FindResult.newBuilder().setResult(ValueCodec.write(find.result().value())));
-      case CatalogQuery.FindKin find -> {
+      case CatalogQuery.FindReusableJobs find -> {
         Query.FindKin.Builder kin =
             Query.FindKin.newBuilder().setKin(ValueCodec.write(find.kin().value()));
         find.before().ifPresent(job -> kin.setBefore(id(job)));
@@ -192,7 +192,7 @@ public final class QueryCodec {
       case FIND_RESULT ->
           new CatalogQuery.FindResult(ProvenanceCodec.digest(message.getFindResult().getResult()));
       case FIND_KIN ->
-          new CatalogQuery.FindKin(
+          new CatalogQuery.FindReusableJobs(
               ProvenanceCodec.digest(message.getFindKin().getKin()),
               message.getFindKin().hasBefore()
                   ? Optional.of(ValueCodec.jobId(message.getFindKin().getBefore()))

@@ -14,12 +14,12 @@ import dev.millrace.model.Volume;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.wire.catalog.RowCodec;
 import dev.millrace.wire.catalog.ValueCodec;
+import dev.millrace.wire.crypto.DataKey;
+import dev.millrace.wire.crypto.KeyFingerprint;
+import dev.millrace.wire.crypto.RecoveryKey;
+import dev.millrace.wire.crypto.WorkPermit;
 import dev.millrace.wire.proto.Id;
 import dev.millrace.wire.proto.KeyMessages;
-import dev.millrace.wire.seal.DataKey;
-import dev.millrace.wire.seal.KeyFingerprint;
-import dev.millrace.wire.seal.Permit;
-import dev.millrace.wire.seal.RecoveryKey;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 final class KeyCallCodec {
   private KeyCallCodec() {}
 
-  static KeyMessages.Permit write(Permit permit) {
+  static KeyMessages.Permit write(WorkPermit permit) {
     return KeyMessages.Permit.newBuilder()
         .setBucket(permit.bucket().value())
         .setVersion(ValueCodec.write(permit.version().value()))
@@ -54,7 +54,7 @@ final class KeyCallCodec {
     return message.build();
   }
 
-  static KeyMessages.SealRequest write(KeyCalls.SealRequest request) {
+  static KeyMessages.SealRequest write(KeyCalls.TaskKeysRequest request) {
     var message =
         KeyMessages.SealRequest.newBuilder()
             .setEpoch(request.epoch())
@@ -69,7 +69,7 @@ final class KeyCallCodec {
     return message.build();
   }
 
-  static KeyMessages.Claim write(KeyCalls.Claim claim) {
+  static KeyMessages.Claim write(KeyCalls.OutputClaim claim) {
     return KeyMessages.Claim.newBuilder()
         .setJob(ValueCodec.write(claim.job().value()))
         .setTask(write(claim.task()))
@@ -129,8 +129,8 @@ final class KeyCallCodec {
     return message.build();
   }
 
-  static Permit read(KeyMessages.Permit message) {
-    return new Permit(
+  static WorkPermit read(KeyMessages.Permit message) {
+    return new WorkPermit(
         new BucketName(message.getBucket()),
         ValueCodec.versionId(message.getVersion()),
         message.getMasterKey(),
@@ -138,7 +138,7 @@ final class KeyCallCodec {
   }
 
   static TaskKeys read(KeyMessages.TaskKeys message) {
-    Permit permit = read(message.getPermit());
+    WorkPermit permit = read(message.getPermit());
     KeyFingerprint master =
         new KeyFingerprint(message.getMasterNumber(), ValueCodec.read(message.getMasterCheck()));
     return new TaskKeys(
@@ -152,16 +152,16 @@ final class KeyCallCodec {
                     named -> DataKey.of(named.getKey().toByteArray()))));
   }
 
-  static KeyCalls.SealRequest read(KeyMessages.SealRequest message) {
-    return new KeyCalls.SealRequest(
+  static KeyCalls.TaskKeysRequest read(KeyMessages.SealRequest message) {
+    return new KeyCalls.TaskKeysRequest(
         message.getEpoch(),
         ValueCodec.jobId(message.getJob()),
         ValueCodec.nodeId(message.getHost()),
         message.getInputsList().stream().map(KeyCallCodec::read).toList());
   }
 
-  static KeyCalls.Claim read(KeyMessages.Claim message) {
-    return new KeyCalls.Claim(
+  static KeyCalls.OutputClaim read(KeyMessages.Claim message) {
+    return new KeyCalls.OutputClaim(
         ValueCodec.jobId(message.getJob()),
         read(message.getTask()),
         ValueCodec.read(message.getOutput()));

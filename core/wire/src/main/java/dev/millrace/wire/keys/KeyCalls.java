@@ -19,6 +19,8 @@ import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.wire.catalog.StepCodec;
 import dev.millrace.wire.catalog.ValueCodec;
+import dev.millrace.wire.crypto.DataKey;
+import dev.millrace.wire.crypto.WorkPermit;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
@@ -27,8 +29,6 @@ import dev.millrace.wire.proto.KeyMessages;
 import dev.millrace.wire.proto.ObjectRefRow;
 import dev.millrace.wire.proto.Query;
 import dev.millrace.wire.proto.WrappedKeyRow;
-import dev.millrace.wire.seal.DataKey;
-import dev.millrace.wire.seal.Permit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -44,13 +44,13 @@ public final class KeyCalls {
   ///
   /// @param epoch the balancer's epoch
   /// @param host the node that runs the task
-  public record SealRequest(long epoch, JobId job, NodeId host, List<CarriedInput> inputs) {}
+  public record TaskKeysRequest(long epoch, JobId job, NodeId host, List<CarriedInput> inputs) {}
 
   /// The output that a worker claims a task has written, for the leader to verify.
-  public record Claim(JobId job, TaskId task, Manifest output) {}
+  public record OutputClaim(JobId job, TaskId task, Manifest output) {}
 
   /// A worker's request, with the permit that it received with its keys.
-  public record Permitted<Q>(Permit permit, Q request) {}
+  public record Permitted<Q>(WorkPermit permit, Q request) {}
 
   /// A version that a job reads, with its data key.
   public record Source(StoredVersion version, DataKey key) {}
@@ -58,7 +58,7 @@ public final class KeyCalls {
   /// A task log whose content has been written and is ready to commit.
   ///
   /// @param permit the permit from [#BEGIN_LOG]
-  public record WrittenLog(Permit permit, TaskId task, int tried, Stored stored) {}
+  public record WrittenLog(WorkPermit permit, TaskId task, int tried, Stored stored) {}
 
   /// The timeout for these calls. It allows for an election, and for a request that covers
   /// thousands of files.
@@ -82,15 +82,15 @@ public final class KeyCalls {
           Codec.NOTHING,
           Codec.of(WrappedKeyRow.parser(), ValueCodec::write, ValueCodec::read));
 
-  /// Returns a task's [TaskKeys], encrypted with a [dev.millrace.wire.seal.SessionSeal].
-  public static final Procedure<SealRequest, Bytes> SEAL =
+  /// Returns a task's [TaskKeys], encrypted with a [dev.millrace.wire.crypto.SessionCipher].
+  public static final Procedure<TaskKeysRequest, Bytes> TASK_KEYS =
       new Procedure<>(
           Service.BALANCERS,
           "seal-keys",
           Codec.of(KeyMessages.SealRequest.parser(), KeyCallCodec::write, KeyCallCodec::read),
           Codec.BYTES);
 
-  public static final Procedure<Claim, Done> VERIFY =
+  public static final Procedure<OutputClaim, Done> VERIFY =
       new Procedure<>(
           Service.BALANCERS,
           "verify-output",
@@ -152,7 +152,7 @@ public final class KeyCalls {
   private KeyCalls() {}
 
   private static <Q, A> Procedure<Permitted<Q>, A> permitted(
-      String name, Codec<Q> request, Codec<A> answer) {
+      String name, Codec<Q> request, Codec<A> response) {
     Codec<Permitted<Q>> codec =
         Codec.of(
             KeyMessages.Permitted.parser(),
@@ -165,6 +165,6 @@ public final class KeyCalls {
                 new Permitted<>(
                     KeyCallCodec.read(message.getPermit()),
                     request.read(message.getRequest().toByteArray())));
-    return new Procedure<>(Service.TASK_DATA, name, codec, answer);
+    return new Procedure<>(Service.TASK_DATA, name, codec, response);
   }
 }

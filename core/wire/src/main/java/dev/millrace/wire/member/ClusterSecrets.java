@@ -3,12 +3,12 @@ package dev.millrace.wire.member;
 import com.google.protobuf.ByteString;
 import dev.millrace.base.Bytes;
 import dev.millrace.model.WrappedKey;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.catalog.ValueCodec;
+import dev.millrace.wire.crypto.ChunkCipher;
+import dev.millrace.wire.crypto.MasterKeys;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.proto.MemberProto;
-import dev.millrace.wire.seal.ChunkCipher;
-import dev.millrace.wire.seal.MasterKeys;
 import java.util.Arrays;
 
 /// The secrets that only masters know. They are encrypted with the master key whenever they are
@@ -40,18 +40,20 @@ public record ClusterSecrets(
                   ValueCodec.read(message.getTokenSecret())));
 
   /// Returns a codec for the encrypted form. Decoding fails as [MasterKeys#unwrap] does.
-  public static Codec<ClusterSecrets> sealedBy(MasterKeys keys) {
+  public static Codec<ClusterSecrets> encryptedBy(MasterKeys keys) {
     return Codec.of(
-        MemberProto.Sealed.parser(), secrets -> secrets.seal(keys), sealed -> open(sealed, keys));
+        MemberProto.Sealed.parser(),
+        secrets -> secrets.encrypt(keys),
+        encrypted -> decrypt(encrypted, keys));
   }
 
-  private MemberProto.Sealed seal(MasterKeys keys) {
+  private MemberProto.Sealed encrypt(MasterKeys keys) {
     byte[] plain = PLAIN.write(this);
     WrappedKey key = keys.newDataKey();
-    byte[] frame = new byte[SealedChunk.SEALED_FRAME_BYTES];
+    byte[] frame = new byte[EncryptedChunk.ENCRYPTED_FRAME_BYTES];
     int length =
         new ChunkCipher(keys.unwrap(key), ChunkCipher.inlineId(0), plain.length)
-            .sealFrame(0, plain, 0, frame, 0);
+            .encryptFrame(0, plain, 0, frame, 0);
     return MemberProto.Sealed.newBuilder()
         .setKey(ValueCodec.write(key))
         .setPlainBytes(plain.length)
@@ -59,13 +61,13 @@ public record ClusterSecrets(
         .build();
   }
 
-  private static ClusterSecrets open(MemberProto.Sealed sealed, MasterKeys keys) {
-    byte[] frame = sealed.getFrame().toByteArray();
+  private static ClusterSecrets decrypt(MemberProto.Sealed encrypted, MasterKeys keys) {
+    byte[] frame = encrypted.getFrame().toByteArray();
     new ChunkCipher(
-            keys.unwrap(ValueCodec.read(sealed.getKey())),
+            keys.unwrap(ValueCodec.read(encrypted.getKey())),
             ChunkCipher.inlineId(0),
-            sealed.getPlainBytes())
-        .openInPlace(frame);
-    return PLAIN.read(Arrays.copyOf(frame, sealed.getPlainBytes()));
+            encrypted.getPlainBytes())
+        .decryptInPlace(frame);
+    return PLAIN.read(Arrays.copyOf(frame, encrypted.getPlainBytes()));
   }
 }

@@ -13,12 +13,12 @@ import java.util.function.UnaryOperator;
 /// @param <Q> the request
 /// @param <A> the response
 public record ControlExchange<Q, A>(
-    MessageType requestType, Codec<Q> requests, MessageType answerType, Codec<A> answers) {
+    MessageType requestType, Codec<Q> requests, MessageType responseType, Codec<A> responses) {
   /// Sends a request and decodes its response.
   ///
   /// @param carrier sends a message and waits for the response
-  public A ask(Q request, UnaryOperator<Message> carrier) {
-    return answers.read(
+  public A call(Q request, UnaryOperator<Message> carrier) {
+    return responses.read(
         carrier
             .apply(Message.of(requestType, Bytes.copyOf(requests.write(request))))
             .body()
@@ -26,8 +26,8 @@ public record ControlExchange<Q, A>(
   }
 
   /// Decodes a request, calls the handler and encodes its response.
-  public Message answer(Message request, Function<Q, A> handler) {
-    A answer = handler.apply(requests.read(request.body().toArray()));
-    return Message.of(answerType, Bytes.copyOf(answers.write(answer)));
+  public Message handle(Message request, Function<Q, A> handler) {
+    A response = handler.apply(requests.read(request.body().toArray()));
+    return Message.of(responseType, Bytes.copyOf(responses.write(response)));
   }
 }

@@ -32,7 +32,7 @@ public record LocalProblems(
     slowDisks = Map.copyOf(slowDisks);
   }
 
-  public boolean crawls() {
+  public boolean isVerySlow() {
     return slowLine.orElse(Long.MAX_VALUE) < CRAWL_BYTES_PER_SECOND;
   }
 

@@ -26,7 +26,7 @@ public record Call(
   /// The version of the protocol that this program speaks.
   public static final int VERSION = 1;
 
-  public boolean isAnswer() {
+  public boolean isResponse() {
     return correlationId != 0;
   }
 }

@@ -13,7 +13,7 @@ public sealed interface Envelope {
     Call call();
   }
 
-  record Whole(NodeId sender, Call call, Message message) implements Addressed {}
+  record Valid(NodeId sender, Call call, Message message) implements Addressed {}
 
   /// A message that can't be used. Its sender is told the reason.
   record Refused(NodeId sender, Call call, MillraceException reason) implements Addressed {}

@@ -22,7 +22,7 @@ public sealed interface Heartbeat {
   ///
   /// @param roundTripMicros the last measured round-trip time to this master, or 0 if it isn't
   ///   known yet
-  record Pulse(Condition condition, int roundTripMicros) implements Heartbeat {}
+  record Ping(NodeLoad load, int roundTripMicros) implements Heartbeat {}
 
   /// A master's immediate reply to some of a node's heartbeats. Kind 2.
   ///

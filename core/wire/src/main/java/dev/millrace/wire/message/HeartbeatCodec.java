@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 /// Encodes [Heartbeat]s as authenticated datagrams, and decodes them.
 public final class HeartbeatCodec {
   private static final int MAC_BYTES = 32;
-  private static final int PULSE_BYTES = 64;
+  private static final int HEARTBEAT_BYTES = 64;
   private static final int ECHO_BYTES = 56;
-  private static final byte PULSE = 1;
+  private static final byte HEARTBEAT = 1;
   private static final byte ECHO = 2;
 
   /// Length of the longest datagram.
-  public static final int MAX_BYTES = PULSE_BYTES + MAC_BYTES;
+  public static final int MAX_BYTES = HEARTBEAT_BYTES + MAC_BYTES;
 
   private HeartbeatCodec() {}
 
@@ -39,22 +39,22 @@ public final class HeartbeatCodec {
   }
 
   public static byte[] write(Signed signed, Mac key) {
-    boolean pulse = signed.beat() instanceof Heartbeat.Pulse;
-    int length = pulse ? PULSE_BYTES : ECHO_BYTES;
+    boolean heartbeat = signed.beat() instanceof Heartbeat.Ping;
+    int length = heartbeat ? HEARTBEAT_BYTES : ECHO_BYTES;
     byte[] datagram = new byte[length + MAC_BYTES];
     ByteBuffer out = littleEndian(datagram);
     Id128 sender = signed.sender().value();
-    out.put(pulse ? PULSE : ECHO)
+    out.put(heartbeat ? HEARTBEAT : ECHO)
         .position(Long.BYTES)
         .putLong(sender.high())
         .putLong(sender.low())
         .putLong(signed.sequence());
     switch (signed.beat()) {
-      case Heartbeat.Pulse(Condition condition, int roundTripMicros) ->
-          out.putLong(condition.freeBytes())
-              .putLong(condition.mapEpoch())
-              .putInt(condition.requests())
-              .putInt(condition.loadMilli())
+      case Heartbeat.Ping(NodeLoad load, int roundTripMicros) ->
+          out.putLong(load.freeBytes())
+              .putLong(load.mapEpoch())
+              .putInt(load.requests())
+              .putInt(load.loadMilli())
               .putInt(roundTripMicros);
       case Heartbeat.Echo beat ->
           out.putLong(beat.answered()).putLong(beat.mapEpoch()).putLong(beat.timeMillis());
@@ -64,15 +64,15 @@ public final class HeartbeatCodec {
   }
 
   /// A datagram's claimed sender and kind, which determine the key that must verify it.
-  public record Origin(NodeId sender, boolean isPulse) {}
+  public record Origin(NodeId sender, boolean isHeartbeat) {}
 
   /// Reads the claimed origin from an untrusted datagram.
   ///
   /// @return null if the datagram is not a heartbeat
   public static @Nullable Origin origin(byte[] bytes) {
-    boolean pulse = bytes.length == PULSE_BYTES + MAC_BYTES && bytes[0] == PULSE;
+    boolean heartbeat = bytes.length == HEARTBEAT_BYTES + MAC_BYTES && bytes[0] == HEARTBEAT;
     boolean echo = bytes.length == ECHO_BYTES + MAC_BYTES && bytes[0] == ECHO;
-    return pulse || echo ? new Origin(sender(littleEndian(bytes)), pulse) : null;
+    return heartbeat || echo ? new Origin(sender(littleEndian(bytes)), heartbeat) : null;
   }
 
   /// Verifies and decodes a datagram for which [#origin] returned a result.
@@ -92,9 +92,9 @@ public final class HeartbeatCodec {
     NodeId sender = sender(in);
     long sequence = in.getLong();
     Heartbeat beat =
-        bytes[0] == PULSE
-            ? new Heartbeat.Pulse(
-                new Condition(in.getLong(), in.getLong(), in.getInt(), in.getInt()), in.getInt())
+        bytes[0] == HEARTBEAT
+            ? new Heartbeat.Ping(
+                new NodeLoad(in.getLong(), in.getLong(), in.getInt(), in.getInt()), in.getInt())
             : new Heartbeat.Echo(in.getLong(), in.getLong(), in.getLong());
     return new Signed(sender, sequence, beat);
   }

@@ -88,7 +88,7 @@ public final class MessageCodec {
     }
     String damage = damage(type, header, frames);
     return damage == null
-        ? new Envelope.Whole(
+        ? new Envelope.Valid(
             sender,
             call,
             new Message(

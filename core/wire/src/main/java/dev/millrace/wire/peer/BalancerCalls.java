@@ -6,7 +6,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.Stored;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.cluster.Problem;
-import dev.millrace.model.task.AnswerUpdate;
+import dev.millrace.model.task.ResultUpdate;
 import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.proto.BalancerMessages;
 import java.util.List;
@@ -38,8 +38,8 @@ public final class BalancerCalls {
   public record LeaseResponse(long epoch, boolean auxiliary) {}
 
   /// The first piece of a job's result that a reader has not read yet.
-  public record AnswerPosition(JobId job, int task) {
-    public AnswerPosition {
+  public record ResultPosition(JobId job, int task) {
+    public ResultPosition {
       Check.that(task >= 0, "task %d", task);
     }
   }
@@ -94,7 +94,7 @@ public final class BalancerCalls {
               BalancerCalls::readPrimary));
 
   /// Asks the primary where the next bytes of a job's result are stored.
-  public static final Procedure<AnswerPosition, AnswerUpdate> ANSWER =
+  public static final Procedure<ResultPosition, ResultUpdate> RESULT =
       new Procedure<>(
           Service.API,
           "answer",
@@ -105,7 +105,7 @@ public final class BalancerCalls {
                       .setJob(ValueCodec.write(at.job().value()))
                       .setTask(at.task())
                       .build(),
-              at -> new AnswerPosition(ValueCodec.jobId(at.getJob()), at.getTask())),
+              at -> new ResultPosition(ValueCodec.jobId(at.getJob()), at.getTask())),
           Codec.of(
               BalancerMessages.AnswerUpdate.parser(),
               BalancerCalls::writeUpdate,
@@ -131,19 +131,19 @@ public final class BalancerCalls {
     return message.hasNode() ? Optional.of(ValueCodec.nodeId(message.getNode())) : Optional.empty();
   }
 
-  private static BalancerMessages.AnswerUpdate writeUpdate(AnswerUpdate update) {
+  private static BalancerMessages.AnswerUpdate writeUpdate(ResultUpdate update) {
     var message = BalancerMessages.AnswerUpdate.newBuilder();
     switch (update) {
-      case AnswerUpdate.Pieces(List<Stored> pieces) ->
+      case ResultUpdate.Pieces(List<Stored> pieces) ->
           pieces.forEach(piece -> message.addPieces(ValueCodec.write(piece)));
-      case AnswerUpdate.Whole(Stored answer) -> message.setWhole(ValueCodec.write(answer));
+      case ResultUpdate.Whole(Stored result) -> message.setWhole(ValueCodec.write(result));
     }
     return message.build();
   }
 
-  private static AnswerUpdate readUpdate(BalancerMessages.AnswerUpdate message) {
+  private static ResultUpdate readUpdate(BalancerMessages.AnswerUpdate message) {
     return message.hasWhole()
-        ? new AnswerUpdate.Whole(ValueCodec.read(message.getWhole()))
-        : new AnswerUpdate.Pieces(message.getPiecesList().stream().map(ValueCodec::read).toList());
+        ? new ResultUpdate.Whole(ValueCodec.read(message.getWhole()))
+        : new ResultUpdate.Pieces(message.getPiecesList().stream().map(ValueCodec::read).toList());
   }
 }

@@ -17,14 +17,14 @@ public final class BatchCalls {
   public sealed interface Reply {
     /// A call that has succeeded.
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Answered(byte[] answer) implements Reply {}
+    record Succeeded(byte[] response) implements Reply {}
 
     /// A call that failed, with the error that it would have had on its own.
     record Failed(MillraceException failure) implements Reply {}
 
     default byte[] orThrow() {
       return switch (this) {
-        case Answered(byte[] answer) -> answer;
+        case Succeeded(byte[] response) -> response;
         case Failed(MillraceException failure) -> throw failure;
       };
     }
@@ -67,7 +67,7 @@ public final class BatchCalls {
       var one = BatchMessages.Reply.newBuilder();
       message.addReplies(
           switch (reply) {
-            case Reply.Answered(byte[] answer) -> one.setAnswer(ByteString.copyFrom(answer));
+            case Reply.Succeeded(byte[] response) -> one.setAnswer(ByteString.copyFrom(response));
             case Reply.Failed(MillraceException failure) ->
                 one.setFailure(ByteString.copyFrom(Failure.message(failure).body().toArray()));
           });
@@ -77,7 +77,7 @@ public final class BatchCalls {
 
   private static Reply readReply(BatchMessages.Reply reply) {
     return reply.hasAnswer()
-        ? new Reply.Answered(reply.getAnswer().toByteArray())
+        ? new Reply.Succeeded(reply.getAnswer().toByteArray())
         : new Reply.Failed(Failure.read(reply.getFailure().toByteArray()));
   }
 }

@@ -13,18 +13,18 @@ import java.util.Optional;
 /// The calls that masters make to each other outside the Raft protocol.
 public final class MasterCalls {
   /// A master's identity as a voter in one Raft group.
-  public record Seat(long lineage, Id128 group, MasterId master) {}
+  public record VoterIdentity(long lineage, Id128 group, MasterId master) {}
 
   /// A master's current status.
   ///
-  /// @param seat absent while the master is not a voter
+  /// @param voter absent while the master is not a voter
   /// @param term the highest Raft term that it has seen
   /// @param hasRoom whether its disk has enough free space for ordinary commands
   /// @param trouble a problem to show the operator, or empty
   /// @param losses committed changes that the cluster lost, and that this master has set aside
   /// @param delay the latency that its disk or network link adds to a small write
   public record State(
-      Optional<Seat> seat,
+      Optional<VoterIdentity> voter,
       long term,
       boolean hasRoom,
       String trouble,
@@ -47,10 +47,10 @@ public final class MasterCalls {
   /// A master's request to become a voter.
   ///
   /// @param wasVoter whether its own log says that it already is one
-  public record Claim(Seat seat, Endpoint raft, boolean wasVoter) {}
+  public record VoterRequest(VoterIdentity voter, Endpoint raft, boolean wasVoter) {}
 
-  private static final Codec<Seat> SEAT =
-      Codec.of(MasterMessages.Seat.parser(), MasterCalls::writeSeat, MasterCalls::readSeat);
+  private static final Codec<VoterIdentity> VOTER =
+      Codec.of(MasterMessages.Seat.parser(), MasterCalls::writeVoter, MasterCalls::readVoter);
 
   private static final Codec<State> MASTER_STATE =
       Codec.of(MasterMessages.State.parser(), MasterCalls::writeState, MasterCalls::readState);
@@ -66,18 +66,18 @@ public final class MasterCalls {
       new Procedure<>(Service.MASTERS, "master-state", Codec.NOTHING, MASTER_STATE);
 
   /// Returns the entries that the given voter knows to be committed, oldest first.
-  public static final Procedure<Seat, List<Run>> COMMITTED =
+  public static final Procedure<VoterIdentity, List<Run>> COMMITTED =
       new Procedure<>(
           Service.MASTERS,
           "committed",
-          SEAT,
+          VOTER,
           Codec.of(
               MasterMessages.Committed.parser(), MasterCalls::writeRuns, MasterCalls::readRuns));
 
   /// Asks the leader for a read index: a log position that includes every write acknowledged so
   /// far.
-  public static final Procedure<Seat, Long> READ_INDEX =
-      new Procedure<>(Service.MASTERS, "read-index", SEAT, INDEX);
+  public static final Procedure<VoterIdentity, Long> READ_INDEX =
+      new Procedure<>(Service.MASTERS, "read-index", VOTER, INDEX);
 
   /// Like [#READ_INDEX], but also sends the caller's state. A caller that is in the leader's term
   /// thereby confirms that term.
@@ -86,7 +86,7 @@ public final class MasterCalls {
 
   /// Asks the leader for a voter identity that has never been used, for the caller at this Raft
   /// address. It is granted only while there is a quorum without the caller.
-  public static final Procedure<Endpoint, Seat> NEW_INCARNATION =
+  public static final Procedure<Endpoint, VoterIdentity> NEW_INCARNATION =
       new Procedure<>(
           Service.MASTERS,
           "new-incarnation",
@@ -94,11 +94,11 @@ public final class MasterCalls {
               MasterMessages.JoiningMaster.parser(),
               raft -> MasterMessages.JoiningMaster.newBuilder().setRaft(raft.toString()).build(),
               applicant -> Endpoint.parse(applicant.getRaft())),
-          SEAT);
+          VOTER);
 
   /// Asks the leader to make the caller a voter. A result of false means that the caller needs a
   /// new incarnation.
-  public static final Procedure<Claim, Boolean> CLAIM_SEAT =
+  public static final Procedure<VoterRequest, Boolean> BECOME_VOTER =
       new Procedure<>(
           Service.MASTERS,
           "claim-seat",
@@ -110,16 +110,16 @@ public final class MasterCalls {
 
   private MasterCalls() {}
 
-  private static MasterMessages.Seat writeSeat(Seat seat) {
+  private static MasterMessages.Seat writeVoter(VoterIdentity voter) {
     return MasterMessages.Seat.newBuilder()
-        .setLineage(seat.lineage())
-        .setGroup(seat.group().toString())
-        .setMaster(seat.master().toString())
+        .setLineage(voter.lineage())
+        .setGroup(voter.group().toString())
+        .setMaster(voter.master().toString())
         .build();
   }
 
-  private static Seat readSeat(MasterMessages.Seat seat) {
-    return new Seat(
+  private static VoterIdentity readVoter(MasterMessages.Seat seat) {
+    return new VoterIdentity(
         seat.getLineage(), Id128.parse(seat.getGroup()), MasterId.parse(seat.getMaster()));
   }
 
@@ -130,7 +130,7 @@ public final class MasterCalls {
             .setHasRoom(state.hasRoom())
             .setTrouble(state.trouble())
             .setDelayMillis(state.delay().toMillis());
-    state.seat().ifPresent(seat -> message.setSeat(writeSeat(seat)));
+    state.voter().ifPresent(voter -> message.setSeat(writeVoter(voter)));
     for (Problem loss : state.losses()) {
       message.addLossesBuilder().setWhat(loss.what()).setRemedy(loss.remedy());
     }
@@ -139,7 +139,7 @@ public final class MasterCalls {
 
   private static State readState(MasterMessages.State state) {
     return new State(
-        state.hasSeat() ? Optional.of(readSeat(state.getSeat())) : Optional.empty(),
+        state.hasSeat() ? Optional.of(readVoter(state.getSeat())) : Optional.empty(),
         state.getTerm(),
         state.getHasRoom(),
         state.getTrouble(),
@@ -168,16 +168,16 @@ public final class MasterCalls {
         .toList();
   }
 
-  private static MasterMessages.Claim writeClaim(Claim claim) {
+  private static MasterMessages.Claim writeClaim(VoterRequest request) {
     return MasterMessages.Claim.newBuilder()
-        .setSeat(writeSeat(claim.seat()))
-        .setRaft(claim.raft().toString())
-        .setWasVoter(claim.wasVoter())
+        .setSeat(writeVoter(request.voter()))
+        .setRaft(request.raft().toString())
+        .setWasVoter(request.wasVoter())
         .build();
   }
 
-  private static Claim readClaim(MasterMessages.Claim claim) {
-    return new Claim(
-        readSeat(claim.getSeat()), Endpoint.parse(claim.getRaft()), claim.getWasVoter());
+  private static VoterRequest readClaim(MasterMessages.Claim claim) {
+    return new VoterRequest(
+        readVoter(claim.getSeat()), Endpoint.parse(claim.getRaft()), claim.getWasVoter());
   }
 }

@@ -7,7 +7,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
@@ -73,16 +73,16 @@ public final class RestoreCalls {
   /// Like [#HEADERS], but returns only the headers of chunks with the
   /// [dev.millrace.model.CatalogTag], and of one chunk from each other volume.
   public static final Procedure<ChunkId, Page<ChunkInfo>> TAGGED_HEADERS =
-      new Procedure<>(Service.BULK_ORDERS, "restore-tagged-headers", CHUNK_ID, HEADERS.answer());
+      new Procedure<>(Service.BULK_ORDERS, "restore-tagged-headers", CHUNK_ID, HEADERS.response());
 
   /// Returns a chunk, or one shard of it if that is all the node has. Fails with NO_SUCH_KEY or
   /// CORRUPT_DATA.
-  public static final Procedure<ChunkId, SealedChunk> CHUNK =
+  public static final Procedure<ChunkId, EncryptedChunk> CHUNK =
       new Procedure<>(
           Service.BULK_ORDERS,
           "restore-chunk",
           CHUNK_ID,
-          Codec.of(RestoreChunk.parser(), RestoreCalls::whole, RestoreCalls::sealed));
+          Codec.of(RestoreChunk.parser(), RestoreCalls::whole, RestoreCalls::encrypted));
 
   /// What a node knows about its cluster.
   ///
@@ -127,15 +127,15 @@ public final class RestoreCalls {
         Bytes.copyOf(message.getRecovery().toByteArray()));
   }
 
-  private static RestoreChunk whole(SealedChunk chunk) {
+  private static RestoreChunk whole(EncryptedChunk chunk) {
     return header(new ChunkInfo(chunk.id(), chunk.plainBytes(), chunk.recovery()))
-        .setFrames(ByteString.copyFrom(chunk.buffer(), 0, chunk.sealedBytes()))
+        .setFrames(ByteString.copyFrom(chunk.buffer(), 0, chunk.encryptedBytes()))
         .build();
   }
 
-  private static SealedChunk sealed(RestoreChunk message) {
+  private static EncryptedChunk encrypted(RestoreChunk message) {
     ChunkInfo info = info(message);
     byte[] frames = message.getFrames().toByteArray();
-    return new SealedChunk(info.id(), info.plainBytes(), info.recovery(), frames, frames.length);
+    return new EncryptedChunk(info.id(), info.plainBytes(), info.recovery(), frames, frames.length);
   }
 }

@@ -3,7 +3,7 @@ package dev.millrace.wire.task;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.Program;
-import dev.millrace.model.ProgramShape;
+import dev.millrace.model.ProgramTraits;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.task.ReductionInput;
 import dev.millrace.plugin.Option;
@@ -35,8 +35,8 @@ public final class ProgramCodecs {
               new ShapeRequest(
                   ProgramCodec.read(row.getProgram()), ProgramCodec.read(row.getOptions())));
 
-  public static final Codec<ProgramShape> SHAPE =
-      Codec.of(ShapeRow.parser(), ProgramCodecs::shapeRow, ProgramCodecs::shape);
+  public static final Codec<ProgramTraits> SHAPE =
+      Codec.of(ShapeRow.parser(), ProgramCodecs::shapeRow, ProgramCodecs::traits);
 
   public static final Codec<InstructionInfo> INSTRUCTION =
       Codec.of(
@@ -74,14 +74,14 @@ public final class ProgramCodecs {
 
   private ProgramCodecs() {}
 
-  private static ShapeRow shapeRow(ProgramShape shape) {
+  private static ShapeRow shapeRow(ProgramTraits traits) {
     ShapeRow.Builder row =
         ShapeRow.newBuilder()
-            .setDigest(ValueCodec.write(shape.digest().value()))
-            .setAnswer(shape.answer().name())
-            .setMostInputs(shape.mostInputs())
-            .addAllNotLimited(shape.notLimited());
-    switch (shape.split()) {
+            .setDigest(ValueCodec.write(traits.digest().value()))
+            .setAnswer(traits.resultKind().name())
+            .setMostInputs(traits.mostInputs())
+            .addAllNotLimited(traits.notLimited());
+    switch (traits.split()) {
       case Split.Bytes bytes -> row.setLeastBytes(bytes.leastBytes());
       case Split.Lines _ -> row.setLines(true);
       case Split.Records records -> row.setRecordEnd(records.end());
@@ -90,7 +90,7 @@ public final class ProgramCodecs {
     return row.build();
   }
 
-  private static ProgramShape shape(ShapeRow row) {
+  private static ProgramTraits traits(ShapeRow row) {
     Split split =
         switch (row.getSplitCase()) {
           case LEAST_BYTES -> new Split.Bytes(row.getLeastBytes());
@@ -98,10 +98,10 @@ public final class ProgramCodecs {
           case RECORD_END -> new Split.Records(row.getRecordEnd());
           case SPLIT_NOT_SET -> new Split.WholeFile();
         };
-    return new ProgramShape(
+    return new ProgramTraits(
         new Sha256(ValueCodec.read(row.getDigest())),
         split,
-        ProgramShape.Answer.valueOf(row.getAnswer()),
+        ProgramTraits.ResultKind.valueOf(row.getAnswer()),
         row.getMostInputs(),
         row.getNotLimitedList());
   }

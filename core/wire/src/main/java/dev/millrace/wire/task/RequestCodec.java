@@ -7,13 +7,13 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.TaskId;
-import dev.millrace.model.WriteOrder;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.task.AttemptId;
-import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.InputPart;
 import dev.millrace.model.task.JobProgram;
 import dev.millrace.model.task.ReductionInput;
 import dev.millrace.model.task.TaskOrder;
+import dev.millrace.model.task.WorkerDirective;
 import dev.millrace.wire.catalog.ProgramCodec;
 import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.proto.TaskProto;
@@ -59,15 +59,15 @@ final class RequestCodec {
         .setInputs(job.inputs());
   }
 
-  private static TaskProto.Directive.Builder write(Directive directive) {
+  private static TaskProto.Directive.Builder write(WorkerDirective directive) {
     TaskProto.Directive.Builder message =
         TaskProto.Directive.newBuilder().setWorker(ValueCodec.write(directive.worker().value()));
     return switch (directive) {
-      case Directive.Start start -> message.setStart(write(start.order()));
-      case Directive.Cancel cancel -> message.setCancel(write(cancel.attempt()));
-      case Directive.Release release -> message.setRelease(write(release.attempts()));
-      case Directive.Discard discard -> message.setDiscard(write(discard.attempt()));
-      case Directive.EndJob end -> message.setEndJob(ValueCodec.write(end.job().value()));
+      case WorkerDirective.Start start -> message.setStart(write(start.order()));
+      case WorkerDirective.Cancel cancel -> message.setCancel(write(cancel.attempt()));
+      case WorkerDirective.Release release -> message.setRelease(write(release.attempts()));
+      case WorkerDirective.Discard discard -> message.setDiscard(write(discard.attempt()));
+      case WorkerDirective.EndJob end -> message.setEndJob(ValueCodec.write(end.job().value()));
     };
   }
 
@@ -106,7 +106,7 @@ final class RequestCodec {
     return message;
   }
 
-  private static TaskProto.Output.Builder write(WriteOrder output) {
+  private static TaskProto.Output.Builder write(VersionWriteSpec output) {
     ObjectRef version = new ObjectRef(output.bucket(), output.key(), Optional.of(output.version()));
     return TaskProto.Output.newBuilder()
         .setVersion(ValueCodec.write(version))
@@ -153,14 +153,14 @@ final class RequestCodec {
         (int) inputs);
   }
 
-  private static Directive read(TaskProto.Directive message, Optional<JobProgram> job) {
+  private static WorkerDirective read(TaskProto.Directive message, Optional<JobProgram> job) {
     NodeId worker = ValueCodec.nodeId(message.getWorker());
     return switch (message.getKindCase()) {
-      case START -> new Directive.Start(worker, read(message.getStart(), job.orElseThrow()));
-      case CANCEL -> new Directive.Cancel(worker, read(message.getCancel()));
-      case RELEASE -> new Directive.Release(worker, read(message.getRelease()));
-      case DISCARD -> new Directive.Discard(worker, read(message.getDiscard()));
-      case END_JOB -> new Directive.EndJob(worker, ValueCodec.jobId(message.getEndJob()));
+      case START -> new WorkerDirective.Start(worker, read(message.getStart(), job.orElseThrow()));
+      case CANCEL -> new WorkerDirective.Cancel(worker, read(message.getCancel()));
+      case RELEASE -> new WorkerDirective.Release(worker, read(message.getRelease()));
+      case DISCARD -> new WorkerDirective.Discard(worker, read(message.getDiscard()));
+      case END_JOB -> new WorkerDirective.EndJob(worker, ValueCodec.jobId(message.getEndJob()));
       case KIND_NOT_SET -> throw new IllegalArgumentException("an unknown kind of directive");
     };
   }
@@ -204,9 +204,9 @@ final class RequestCodec {
         message.getLengthBytes());
   }
 
-  private static WriteOrder read(TaskProto.Output message) {
+  private static VersionWriteSpec read(TaskProto.Output message) {
     ObjectRef version = ValueCodec.read(message.getVersion());
-    return new WriteOrder(
+    return new VersionWriteSpec(
         version.bucket(),
         version.key(),
         version.version().orElseThrow(),

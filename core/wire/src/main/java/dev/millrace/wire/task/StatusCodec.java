@@ -98,7 +98,7 @@ final class StatusCodec {
     return message
         .setHost(ValueCodec.write(offer.host().value()))
         .setSlots(offer.slots())
-        .setPlaces(offer.places())
+        .setPlaces(offer.maxStartedTasks())
         .setScratchBytes(offer.scratchBytes())
         .setFirstEpoch(offer.firstEpoch())
         .setCores(equipment.cores())

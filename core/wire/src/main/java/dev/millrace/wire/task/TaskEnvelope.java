@@ -42,7 +42,7 @@ public final class TaskEnvelope {
   }
 
   /// Returns the header for the response to a request.
-  public static Header.WorkerStatus answerHeader(WorkerRequest request) {
+  public static Header.WorkerStatus responseHeader(WorkerRequest request) {
     return new Header.WorkerStatus(header(request).job(), TAKEN);
   }
 
@@ -74,9 +74,9 @@ public final class TaskEnvelope {
   }
 
   /// Decodes a response, and checks that its header matches the request.
-  public static WorkerStatus status(Message answer, WorkerRequest request) {
-    require(answerHeader(request), answer);
-    return status(answer.body());
+  public static WorkerStatus status(Message response, WorkerRequest request) {
+    require(responseHeader(request), response);
+    return status(response.body());
   }
 
   private static void require(Header expected, Message message) {

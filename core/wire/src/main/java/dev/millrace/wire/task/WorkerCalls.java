@@ -7,7 +7,7 @@ import dev.millrace.base.Bytes;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
-import dev.millrace.model.ProgramShape;
+import dev.millrace.model.ProgramTraits;
 import dev.millrace.model.task.LogRequest;
 import dev.millrace.model.task.RunningTask;
 import dev.millrace.wire.catalog.ValueCodec;
@@ -26,7 +26,7 @@ public final class WorkerCalls {
   public static final Procedure<Bytes, Bytes> EXCHANGE =
       new Procedure<>(Service.TASKS, "exchange", Codec.BYTES, Codec.BYTES);
 
-  public static final Procedure<Addressed<ProgramCodecs.ShapeRequest>, ProgramShape> DESCRIBE =
+  public static final Procedure<Addressed<ProgramCodecs.ShapeRequest>, ProgramTraits> DESCRIBE =
       new Procedure<>(
           Service.TASKS, "describe", addressed(ProgramCodecs.REQUEST), ProgramCodecs.SHAPE);
 

@@ -1,8 +1,8 @@
 package dev.millrace.wire.task;
 
 import dev.millrace.base.Check;
-import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.JobProgram;
+import dev.millrace.model.task.WorkerDirective;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,7 +25,7 @@ public record WorkerRequest(
     long heard,
     long batch,
     int waitMillis,
-    List<Directive> directives) {
+    List<WorkerDirective> directives) {
   /// The maximum wait, so that a host reports the progress of its attempts at least twice a second.
   public static final int POLL_MILLIS = 500;
 
@@ -43,8 +43,8 @@ public record WorkerRequest(
 
   /// The job of its orders, if it has any.
   public Optional<JobProgram> job() {
-    for (Directive directive : directives) {
-      if (directive instanceof Directive.Start start) {
+    for (WorkerDirective directive : directives) {
+      if (directive instanceof WorkerDirective.Start start) {
         return Optional.of(start.order().job());
       }
     }
@@ -55,7 +55,7 @@ public record WorkerRequest(
     return new WorkerRequest(epoch, session, process, heard, batch, 0, directives);
   }
 
-  public WorkerRequest with(List<Directive> others) {
+  public WorkerRequest with(List<WorkerDirective> others) {
     return new WorkerRequest(epoch, session, process, heard, batch, waitMillis, others);
   }
 }

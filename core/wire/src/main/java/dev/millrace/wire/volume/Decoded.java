@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// @param <T> the expected type
 public sealed interface Decoded<T> {
   /// The bytes are intact.
-  record Whole<T>(T value) implements Decoded<T> {}
+  record Intact<T>(T value) implements Decoded<T> {}
 
   /// The bytes are zeros. They were never written, or were released to the file system.
   record Blank<T>() implements Decoded<T> {}

@@ -27,7 +27,7 @@ public record FencingToken(long lineage, long term) {
   private static final int CRC_OFFSET = 40;
 
   /// The contents of the file.
-  public record Kept(ClusterId cluster, FencingToken fencingToken) {}
+  public record FileContents(ClusterId cluster, FencingToken fencingToken) {}
 
   public boolean isOlderThan(FencingToken other) {
     return lineage != other.lineage ? lineage < other.lineage : term < other.term;
@@ -42,7 +42,7 @@ public record FencingToken(long lineage, long term) {
   }
 
   /// Reads the file's bytes; empty when they are not as [#encode] writes them.
-  public static Optional<Kept> decode(byte[] bytes) {
+  public static Optional<FileContents> decode(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     if (bytes.length != ENCODED_BYTES
         || in.getLong() != MAGIC
@@ -50,7 +50,7 @@ public record FencingToken(long lineage, long term) {
       return Optional.empty();
     }
     ClusterId cluster = new ClusterId(new Id128(in.getLong(), in.getLong()));
-    return Optional.of(new Kept(cluster, new FencingToken(in.getLong(), in.getLong())));
+    return Optional.of(new FileContents(cluster, new FencingToken(in.getLong(), in.getLong())));
   }
 
   @Override

@@ -18,7 +18,7 @@ public record IndexEntry(long local, long sequence, long place, int plainBytes, 
   public static final int BYTES = 32;
 
   public static long place(long segment, long offset) {
-    return segment << Integer.SIZE | offset / RecordShape.GRANULE_BYTES;
+    return segment << Integer.SIZE | offset / RecordLayout.GRANULE_BYTES;
   }
 
   public long segment() {
@@ -26,7 +26,7 @@ public record IndexEntry(long local, long sequence, long place, int plainBytes, 
   }
 
   public long offset() {
-    return (place & 0xffff_ffffL) * RecordShape.GRANULE_BYTES;
+    return (place & 0xffff_ffffL) * RecordLayout.GRANULE_BYTES;
   }
 
   public boolean isDeletion() {

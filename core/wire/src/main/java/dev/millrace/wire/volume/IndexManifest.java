@@ -53,7 +53,7 @@ public record IndexManifest(
     }
 
     public long offset() {
-      return (place & 0xffff_ffffL) * RecordShape.GRANULE_BYTES;
+      return (place & 0xffff_ffffL) * RecordLayout.GRANULE_BYTES;
     }
   }
 

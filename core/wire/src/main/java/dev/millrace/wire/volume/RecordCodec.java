@@ -3,7 +3,7 @@ package dev.millrace.wire.volume;
 import dev.millrace.base.Text;
 import dev.millrace.model.ChunkId;
 import dev.millrace.wire.Crc;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -91,7 +91,7 @@ public final class RecordCodec {
   private RecordCodec() {}
 
   /// The expected place of a record. Its header must match it.
-  public record Site(long volumeNumber, long segmentNonce, long offset) {}
+  public record ExpectedPosition(long volumeNumber, long segmentNonce, long offset) {}
 
   /// Encodes a header without a body. The result is 128 bytes for a chunk, and the whole record for
   /// a tombstone or mark.
@@ -133,57 +133,59 @@ public final class RecordCodec {
   }
 
   private static void encodeChunk(RecordHeader.Chunk chunk, byte[] target, int at) {
-    RecordShape shape = chunk.shape();
+    RecordLayout layout = chunk.layout();
     target[at + 10] = CHUNK;
-    target[at + 11] = (byte) (shape.large() ? LARGE_FLAG : 0);
-    INT.set(target, at + 12, shape.plainBytes());
+    target[at + 11] = (byte) (layout.large() ? LARGE_FLAG : 0);
+    INT.set(target, at + 12, layout.plainBytes());
     LONG.set(target, at + 16, chunk.id().volumeNumber());
     LONG.set(target, at + 24, chunk.id().local());
     LONG.set(target, at + 32, chunk.sequence());
-    INT.set(target, at + 64, shape.sealedBytes());
-    INT.set(target, at + 68, shape.recoveryBytes());
-    INT.set(target, at + 72, shape.frameCount());
-    INT.set(target, at + 76, shape.dataOffset());
+    INT.set(target, at + 64, layout.encryptedBytes());
+    INT.set(target, at + 68, layout.recoveryBytes());
+    INT.set(target, at + 72, layout.frameCount());
+    INT.set(target, at + 76, layout.dataOffset());
     INT.set(target, at + 116, chunk.bodyCrc());
   }
 
   /// Writes the checksums of the encrypted frames into a record's frame table. `at` is the start of
   /// the record's header, which is followed by the recovery blob and then the table.
-  public static void writeTable(SealedChunk chunk, RecordShape shape, byte[] target, int at) {
+  public static void writeTable(EncryptedChunk chunk, RecordLayout layout, byte[] target, int at) {
     int frame = 0;
-    for (int from = 0; from < chunk.sealedBytes(); from += SealedChunk.SEALED_FRAME_BYTES) {
-      int length = Math.min(SealedChunk.SEALED_FRAME_BYTES, chunk.sealedBytes() - from);
+    for (int from = 0;
+        from < chunk.encryptedBytes();
+        from += EncryptedChunk.ENCRYPTED_FRAME_BYTES) {
+      int length = Math.min(EncryptedChunk.ENCRYPTED_FRAME_BYTES, chunk.encryptedBytes() - from);
       INT.set(
           target,
-          at + shape.tableOffset() + Integer.BYTES * frame++,
+          at + layout.tableOffset() + Integer.BYTES * frame++,
           Crc.of(chunk.buffer(), from, length));
     }
   }
 
   /// The CRC32C of frame `index` in the table.
-  public static int frameCrc(RecordShape shape, int index, byte[] record, int at) {
-    return (int) INT.get(record, at + shape.tableOffset() + Integer.BYTES * index);
+  public static int frameCrc(RecordLayout layout, int index, byte[] record, int at) {
+    return (int) INT.get(record, at + layout.tableOffset() + Integer.BYTES * index);
   }
 
   /// The CRC32C of recovery blob and table.
-  public static int bodyCrc(RecordShape shape, byte[] record, int at) {
-    return Crc.of(record, at + HEADER_BYTES, shape.metaBytes() - HEADER_BYTES);
+  public static int bodyCrc(RecordLayout layout, byte[] record, int at) {
+    return Crc.of(record, at + HEADER_BYTES, layout.metaBytes() - HEADER_BYTES);
   }
 
   /// Reads the header at `at`. `bytes` must have at least 512 bytes from there, and is not changed.
-  public static Decoded<RecordHeader> decode(byte[] bytes, int at, Site site) {
-    Decoded<RecordHeader> first = decodeCopy(bytes, at, site);
+  public static Decoded<RecordHeader> decode(byte[] bytes, int at, ExpectedPosition expected) {
+    Decoded<RecordHeader> first = decodeCopy(bytes, at, expected);
     if (first instanceof Decoded.Damaged<RecordHeader>(String what, RecordHeader corrected)
         && corrected == null
-        && decodeCopy(bytes, at + COPY_OFFSET, site)
-            instanceof Decoded.Whole<RecordHeader>(RecordHeader copy)
+        && decodeCopy(bytes, at + COPY_OFFSET, expected)
+            instanceof Decoded.Intact<RecordHeader>(RecordHeader copy)
         && !(copy instanceof RecordHeader.Chunk)) {
       return new Decoded.Damaged<>(what, copy);
     }
     return first;
   }
 
-  private static Decoded<RecordHeader> decodeCopy(byte[] bytes, int at, Site site) {
+  private static Decoded<RecordHeader> decodeCopy(byte[] bytes, int at, ExpectedPosition expected) {
     int magicBits = Long.bitCount((long) LONG.get(bytes, at) ^ MAGIC);
     if (magicBits > MAGIC_BITS_MAY_DIFFER) {
       return blank(bytes, at, HEADER_BYTES)
@@ -192,16 +194,16 @@ public final class RecordCodec {
     }
     if (magicBits == 0 && Crc.of(bytes, at, CRC_OFFSET) == (int) INT.get(bytes, at + CRC_OFFSET)) {
       byte[] header = Arrays.copyOfRange(bytes, at, at + HEADER_BYTES);
-      String wrong = firstWrongField(header, site);
+      String wrong = firstWrongField(header, expected);
       return wrong == null
-          ? new Decoded.Whole<>(parse(header))
+          ? new Decoded.Intact<>(parse(header))
           : new Decoded.Damaged<>(wrong, null);
     }
-    return diagnose(Arrays.copyOfRange(bytes, at, at + HEADER_BYTES), site);
+    return diagnose(Arrays.copyOfRange(bytes, at, at + HEADER_BYTES), expected);
   }
 
   /// Finds the single damaged byte, or names a field with an impossible value.
-  private static Decoded<RecordHeader> diagnose(byte[] header, Site site) {
+  private static Decoded<RecordHeader> diagnose(byte[] header, ExpectedPosition expected) {
     byte[] trial = header.clone();
     int stored = (int) INT.get(header, CRC_OFFSET);
     int computed = Crc.of(header, 0, CRC_OFFSET);
@@ -211,7 +213,7 @@ public final class RecordCodec {
     } else {
       index = Crc.correctByte(trial, 0, CRC_OFFSET, stored);
     }
-    if (index >= 0 && firstWrongField(trial, site) == null) {
+    if (index >= 0 && firstWrongField(trial, expected) == null) {
       String what =
           index == CRC_OFFSET
               ? "header checksum: stored %08x, computed %08x".formatted(stored, computed)
@@ -219,7 +221,7 @@ public final class RecordCodec {
                   .formatted(Field.nameAt(LAYOUT, index), index, header[index], trial[index]);
       return new Decoded.Damaged<>(what, parse(trial));
     }
-    String wrong = firstWrongField(header, site);
+    String wrong = firstWrongField(header, expected);
     return new Decoded.Damaged<>(
         wrong != null
             ? wrong
@@ -238,7 +240,7 @@ public final class RecordCodec {
     return bytes == 1;
   }
 
-  private static @Nullable String firstWrongField(byte[] header, Site site) {
+  private static @Nullable String firstWrongField(byte[] header, ExpectedPosition expected) {
     int version = (short) SHORT.get(header, 8) & 0xffff;
     int kind = header[10];
     long nonce = (long) LONG.get(header, 40);
@@ -250,20 +252,20 @@ public final class RecordCodec {
       return "version check: differs from version, kind and flags";
     } else if (version != VERSION) {
       return "format version: " + version + ", this program reads " + VERSION;
-    } else if (nonce != site.segmentNonce()) {
+    } else if (nonce != expected.segmentNonce()) {
       return "segment nonce: %s, the file has %s"
-          .formatted(Text.hex(nonce), Text.hex(site.segmentNonce()));
-    } else if (offset != site.offset()) {
-      return "offset: " + offset + ", but the record is at " + site.offset();
-    } else if (volume != site.volumeNumber()) {
-      return "volume number: " + Text.hex(volume) + ", not " + Text.hex(site.volumeNumber());
+          .formatted(Text.hex(nonce), Text.hex(expected.segmentNonce()));
+    } else if (offset != expected.offset()) {
+      return "offset: " + offset + ", but the record is at " + expected.offset();
+    } else if (volume != expected.volumeNumber()) {
+      return "volume number: " + Text.hex(volume) + ", not " + Text.hex(expected.volumeNumber());
     } else if (!blank(header, 104, 12)) {
       return "reserved bytes: not zero";
     }
     return switch (kind) {
       case CHUNK -> wrongLength(header);
       case TOMBSTONE, MARK ->
-          (long) LONG.get(header, 80) == RecordShape.GRANULE_BYTES ? null : "extent length";
+          (long) LONG.get(header, 80) == RecordLayout.GRANULE_BYTES ? null : "extent length";
       default -> "kind: " + kind;
     };
   }
@@ -271,20 +273,20 @@ public final class RecordCodec {
   private static @Nullable String wrongLength(byte[] header) {
     int plain = (int) INT.get(header, 12);
     int recovery = (int) INT.get(header, 68);
-    if (!RecordShape.valid(plain, recovery)) {
+    if (!RecordLayout.valid(plain, recovery)) {
       return "plain length: " + plain + " with recovery length " + recovery;
     }
-    RecordShape shape = new RecordShape(plain, recovery);
-    if ((int) INT.get(header, 64) != shape.sealedBytes()) {
+    RecordLayout layout = new RecordLayout(plain, recovery);
+    if ((int) INT.get(header, 64) != layout.encryptedBytes()) {
       return "sealed length: " + (int) INT.get(header, 64) + " for " + plain + " bytes";
-    } else if ((int) INT.get(header, 72) != shape.frameCount()) {
+    } else if ((int) INT.get(header, 72) != layout.frameCount()) {
       return "frame count: " + (int) INT.get(header, 72) + " for " + plain + " bytes";
-    } else if ((int) INT.get(header, 76) != shape.dataOffset()) {
+    } else if ((int) INT.get(header, 76) != layout.dataOffset()) {
       return "data offset: " + (int) INT.get(header, 76);
-    } else if ((long) LONG.get(header, 80) != shape.extentBytes()) {
+    } else if ((long) LONG.get(header, 80) != layout.extentBytes()) {
       return "extent length: " + (long) LONG.get(header, 80);
     }
-    return header[11] == (shape.large() ? LARGE_FLAG : 0) ? null : "flags: " + header[11];
+    return header[11] == (layout.large() ? LARGE_FLAG : 0) ? null : "flags: " + header[11];
   }
 
   private static RecordHeader parse(byte[] header) {
@@ -298,7 +300,7 @@ public final class RecordCodec {
           new RecordHeader.Chunk(
               id,
               sequence,
-              new RecordShape((int) INT.get(header, 12), (int) INT.get(header, 68)),
+              new RecordLayout((int) INT.get(header, 12), (int) INT.get(header, 68)),
               (int) INT.get(header, 116),
               place);
       case TOMBSTONE ->

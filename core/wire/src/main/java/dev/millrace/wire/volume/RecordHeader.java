@@ -25,11 +25,11 @@ public sealed interface RecordHeader {
   ///   the one with the highest sequence wins. Compaction preserves the sequence when it copies a
   ///   record
   /// @param bodyCrc the CRC32C of the recovery blob and the table of frame checksums
-  record Chunk(ChunkId id, long sequence, RecordShape shape, int bodyCrc, Place place)
+  record Chunk(ChunkId id, long sequence, RecordLayout layout, int bodyCrc, Place place)
       implements RecordHeader {
     @Override
     public int extentBytes() {
-      return shape.extentBytes();
+      return layout.extentBytes();
     }
   }
 
@@ -45,7 +45,7 @@ public sealed interface RecordHeader {
       implements RecordHeader {
     @Override
     public int extentBytes() {
-      return RecordShape.GRANULE_BYTES;
+      return RecordLayout.GRANULE_BYTES;
     }
   }
 
@@ -53,7 +53,7 @@ public sealed interface RecordHeader {
   record Mark(long volumeNumber, Place place) implements RecordHeader {
     @Override
     public int extentBytes() {
-      return RecordShape.GRANULE_BYTES;
+      return RecordLayout.GRANULE_BYTES;
     }
   }
 }

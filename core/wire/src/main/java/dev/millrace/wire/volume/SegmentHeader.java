@@ -61,11 +61,11 @@ public record SegmentHeader(long volumeNumber, long segmentNumber, long nonce, D
   /// and includes the corrected header.
   public static Decoded<SegmentHeader> decode(byte[] block) {
     Decoded<SegmentHeader> first = decodeAt(block, 0);
-    if (first instanceof Decoded.Whole<SegmentHeader>) {
+    if (first instanceof Decoded.Intact<SegmentHeader>) {
       return first;
     }
     Decoded<SegmentHeader> copy = decodeAt(block, COPY_OFFSET);
-    if (copy instanceof Decoded.Whole<SegmentHeader>(SegmentHeader header)) {
+    if (copy instanceof Decoded.Intact<SegmentHeader>(SegmentHeader header)) {
       String what = first instanceof Decoded.Damaged<SegmentHeader> d ? d.what() : "segment magic";
       return new Decoded.Damaged<>(what, header);
     }
@@ -111,7 +111,7 @@ public record SegmentHeader(long volumeNumber, long segmentNumber, long nonce, D
       return new Decoded.Damaged<>(
           "segment format version: " + in.getLong(8) + ", this program reads " + VERSION, null);
     }
-    return new Decoded.Whole<>(parse(in));
+    return new Decoded.Intact<>(parse(in));
   }
 
   private static SegmentHeader parse(ByteBuffer in) {

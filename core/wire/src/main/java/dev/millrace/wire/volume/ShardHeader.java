@@ -6,7 +6,7 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.Shard;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.Crc;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -23,9 +23,9 @@ public record ShardHeader(int chunkBytes, int crc, Bytes recovery) {
   private static final byte FORMAT = 3;
   private static final int HEAD_BYTES = 1 + 2 * Integer.BYTES;
 
-  public static ShardHeader of(SealedChunk chunk) {
+  public static ShardHeader of(EncryptedChunk chunk) {
     return new ShardHeader(
-        chunk.plainBytes(), Crc.of(chunk.buffer(), 0, chunk.sealedBytes()), chunk.recovery());
+        chunk.plainBytes(), Crc.of(chunk.buffer(), 0, chunk.encryptedBytes()), chunk.recovery());
   }
 
   public Bytes encode() {
@@ -57,7 +57,7 @@ public record ShardHeader(int chunkBytes, int crc, Bytes recovery) {
 
   /// Returns a whole chunk's metadata, given the stored metadata of either that chunk or one of its
   /// shards.
-  public static Optional<ChunkInfo> owner(ChunkInfo stored) {
+  public static Optional<ChunkInfo> wholeChunkInfo(ChunkInfo stored) {
     ChunkId whole = Shard.owner(stored.id());
     return whole.equals(stored.id())
         ? Optional.of(stored)

@@ -32,18 +32,18 @@ public final class VolumeCalls {
   public static final int CENSUS_PAGE_CHUNKS = 1 << 17;
 
   static {
-    Check.that(CENSUS_PAGE_CHUNKS * Long.BYTES < CallCodec.ANSWER_BYTES, "a page fits an answer");
+    Check.that(CENSUS_PAGE_CHUNKS * Long.BYTES < CallCodec.RESPONSE_BYTES, "a page fits an answer");
   }
 
   /// A request, with the fencing token of the leader that makes it.
   public record Fenced<B>(FencingToken fencingToken, B body) {}
 
   /// The volume and epoch to which an order applies, and the affected chunks, if any.
-  public record Subject(VolumeId volume, long epoch, ChunkSet chunks) {}
+  public record ChunkSelection(VolumeId volume, long epoch, ChunkSet chunks) {}
 
-  public record Pull(Subject subject, NodeId source) {}
+  public record Pull(ChunkSelection selection, NodeId source) {}
 
-  public record Rebuild(Subject subject, List<VolumePart> sources) {}
+  public record Rebuild(ChunkSelection selection, List<VolumePart> sources) {}
 
   /// Asks for [ChunkSet#differenceFrom].
   public record Comparison(VolumeId volume, List<Long> hashes, int firstBucket) {
@@ -57,34 +57,36 @@ public final class VolumeCalls {
     }
   }
 
-  private static final Codec<Subject> SUBJECT =
-      Codec.of(VolumeOrder.parser(), subject -> write(subject).build(), VolumeCalls::subject);
+  private static final Codec<ChunkSelection> SUBJECT =
+      Codec.of(VolumeOrder.parser(), selection -> write(selection).build(), VolumeCalls::selection);
 
-  public static final Procedure<Fenced<Subject>, Done> OPEN =
+  public static final Procedure<Fenced<ChunkSelection>, Done> OPEN =
       order(Service.ORDERS, "open-volume", SUBJECT, Codec.NOTHING);
-  public static final Procedure<Fenced<Subject>, Done> FENCE =
+  public static final Procedure<Fenced<ChunkSelection>, Done> FENCE =
       order(Service.ORDERS, "fence-volume", SUBJECT, Codec.NOTHING);
-  public static final Procedure<Fenced<Subject>, Done> DROP =
+  public static final Procedure<Fenced<ChunkSelection>, Done> DROP =
       order(Service.BULK_ORDERS, "drop-volume", SUBJECT, Codec.NOTHING);
-  public static final Procedure<Fenced<Subject>, Done> FREE =
+  public static final Procedure<Fenced<ChunkSelection>, Done> FREE =
       order(Service.BULK_ORDERS, "free-chunks", SUBJECT, Codec.NOTHING);
 
   /// Orders a node to copy chunks from a source node. The response lists the chunks that the source
   /// could not supply.
-  public static final Procedure<Fenced<Pull>, Subject> PULL =
+  public static final Procedure<Fenced<Pull>, ChunkSelection> PULL =
       order(
           Service.BULK_ORDERS,
           "pull-chunks",
           Codec.of(
               VolumeOrder.parser(),
               pull ->
-                  write(pull.subject()).setSource(ValueCodec.write(pull.source().value())).build(),
-              order -> new Pull(subject(order), ValueCodec.nodeId(order.getSource()))),
+                  write(pull.selection())
+                      .setSource(ValueCodec.write(pull.source().value()))
+                      .build(),
+              order -> new Pull(selection(order), ValueCodec.nodeId(order.getSource()))),
           SUBJECT);
 
   /// Orders a node to rebuild chunks from other nodes' parts. The response lists the chunks that
   /// could not be rebuilt.
-  public static final Procedure<Fenced<Rebuild>, Subject> REBUILD =
+  public static final Procedure<Fenced<Rebuild>, ChunkSelection> REBUILD =
       order(
           Service.BULK_ORDERS,
           "rebuild-chunks",
@@ -140,7 +142,7 @@ public final class VolumeCalls {
   private VolumeCalls() {}
 
   private static <B, A> Procedure<Fenced<B>, A> order(
-      Service service, String name, Codec<B> body, Codec<A> answer) {
+      Service service, String name, Codec<B> body, Codec<A> response) {
     Codec<Fenced<B>> request =
         Codec.of(
             OrderMessage.parser(),
@@ -154,18 +156,18 @@ public final class VolumeCalls {
                 new Fenced<>(
                     new FencingToken(order.getLineage(), order.getTerm()),
                     body.read(order.getBody().toByteArray())));
-    return new Procedure<>(service, name, request, answer);
+    return new Procedure<>(service, name, request, response);
   }
 
-  private static VolumeOrder.Builder write(Subject subject) {
+  private static VolumeOrder.Builder write(ChunkSelection selection) {
     VolumeOrder.Builder order =
-        VolumeOrder.newBuilder().setVolume(subject.volume().value()).setEpoch(subject.epoch());
-    subject.chunks().locals().forEach(order::addChunks);
+        VolumeOrder.newBuilder().setVolume(selection.volume().value()).setEpoch(selection.epoch());
+    selection.chunks().locals().forEach(order::addChunks);
     return order;
   }
 
   private static VolumeOrder write(Rebuild rebuild) {
-    VolumeOrder.Builder order = write(rebuild.subject());
+    VolumeOrder.Builder order = write(rebuild.selection());
     for (VolumePart part : rebuild.sources()) {
       order
           .addPartsBuilder()
@@ -177,7 +179,7 @@ public final class VolumeCalls {
 
   private static Rebuild rebuild(VolumeOrder order) {
     return new Rebuild(
-        subject(order),
+        selection(order),
         order.getPartsList().stream()
             .map(part ->
                 new VolumePart(ValueCodec.nodeId(part.getNode()), new VolumeId(part.getVolume())))
@@ -222,8 +224,8 @@ public final class VolumeCalls {
     return answer.setVolumeHeapPercent(inventory.volumeHeapPercent()).build();
   }
 
-  private static Subject subject(VolumeOrder order) {
-    return new Subject(
+  private static ChunkSelection selection(VolumeOrder order) {
+    return new ChunkSelection(
         new VolumeId(order.getVolume()), order.getEpoch(), chunks(order.getChunksList()));
   }
 

@@ -60,14 +60,15 @@ final class ChunkTokenTest {
   void itSuitsOneOf255Generations() {
     for (int made = 1; made < 600; made++) {
       ChunkToken token = marked(ChunkToken.markOf(made));
-      assertThat(IntStream.range(made, made + 255).filter(token::suits)).containsExactly(made);
-      assertThat(token.suits(0)).isFalse();
+      assertThat(IntStream.range(made, made + 255).filter(token::matchesNodeRun))
+          .containsExactly(made);
+      assertThat(token.matchesNodeRun(0)).isFalse();
     }
   }
 
   @Test
   void oneOfAnEarlierVersionSuitsAnyGeneration() {
-    assertThat(marked(0).suits(7)).isTrue();
+    assertThat(marked(0).matchesNodeRun(7)).isTrue();
   }
 
   private static ChunkToken marked(int start) {

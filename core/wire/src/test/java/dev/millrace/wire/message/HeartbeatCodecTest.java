@@ -14,14 +14,14 @@ final class HeartbeatCodecTest {
   private static final NodeId NODE =
       new NodeId(new Id128(0x0102030405060708L, 0x1112131415161718L));
   private static final SecretKey KEY = new SecretKeySpec(new byte[32], "HmacSHA256");
-  private static final Heartbeat PULSE =
-      new Heartbeat.Pulse(new Condition(0x21, 0x22, 0x23, 0x24), 0x25);
+  private static final Heartbeat HEARTBEAT =
+      new Heartbeat.Ping(new NodeLoad(0x21, 0x22, 0x23, 0x24), 0x25);
   private static final Heartbeat ECHO = new Heartbeat.Echo(0x31, 0x32, 0x33);
 
   @Test
   void aBeatHasTheBytesOfItsStruct() {
     String sender = "08070605040302011817161514131211" + "0900000000000000";
-    assertThat(hex(PULSE))
+    assertThat(hex(HEARTBEAT))
         .startsWith(
             "0100000000000000"
                 + sender
@@ -44,10 +44,10 @@ final class HeartbeatCodecTest {
 
   @Test
   void aBeatIsReadByTheKeyThatItWasWrittenWith() {
-    for (Heartbeat beat : List.of(PULSE, ECHO)) {
+    for (Heartbeat beat : List.of(HEARTBEAT, ECHO)) {
       byte[] datagram = write(beat);
       assertThat(HeartbeatCodec.origin(datagram))
-          .isEqualTo(new HeartbeatCodec.Origin(NODE, beat instanceof Heartbeat.Pulse));
+          .isEqualTo(new HeartbeatCodec.Origin(NODE, beat instanceof Heartbeat.Ping));
       assertThat(HeartbeatCodec.read(datagram, KEY))
           .isEqualTo(new HeartbeatCodec.Signed(NODE, 9, beat));
       SecretKey other = new SecretKeySpec(new byte[] {1}, "HmacSHA256");
@@ -57,7 +57,7 @@ final class HeartbeatCodecTest {
 
   @Test
   void noBitCanBeChanged() {
-    for (Heartbeat beat : List.of(PULSE, ECHO)) {
+    for (Heartbeat beat : List.of(HEARTBEAT, ECHO)) {
       for (int bit = 0; bit < 8 * write(beat).length; bit++) {
         byte[] damaged = write(beat);
         damaged[bit / 8] ^= (byte) (1 << (bit % 8));

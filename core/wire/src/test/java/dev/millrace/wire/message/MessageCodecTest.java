@@ -81,17 +81,17 @@ final class MessageCodecTest {
           .as("%s", type)
           .extracting(frame -> HexFormat.of().formatHex(frame))
           .containsExactly(GOLDEN.get(type), CALL_HEX, "010203");
-      assertThat(MessageCodec.read(frames)).isEqualTo(new Envelope.Whole(NODE, CALL, message));
+      assertThat(MessageCodec.read(frames)).isEqualTo(new Envelope.Valid(NODE, CALL, message));
     }
   }
 
   @Test
   void anAnswerNamesItsRequest() {
     Call answer = new Call(0, 0x41, 0, 1, 2);
-    assertThat(answer.isAnswer()).isTrue();
-    assertThat(CALL.isAnswer()).isFalse();
+    assertThat(answer.isResponse()).isTrue();
+    assertThat(CALL.isResponse()).isFalse();
     assertThat(MessageCodec.read(MessageCodec.frames(NODE, answer, Message.DONE)))
-        .isEqualTo(new Envelope.Whole(NODE, answer, Message.DONE));
+        .isEqualTo(new Envelope.Valid(NODE, answer, Message.DONE));
   }
 
   @Test

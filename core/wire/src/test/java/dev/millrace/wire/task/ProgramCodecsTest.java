@@ -14,7 +14,7 @@ import dev.millrace.model.JobOptions;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Program;
-import dev.millrace.model.ProgramShape;
+import dev.millrace.model.ProgramTraits;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
@@ -44,13 +44,13 @@ final class ProgramCodecsTest {
             new Split.Records(""),
             new Split.Records("$$"),
             new Split.WholeFile())) {
-      for (ProgramShape.Answer answer : ProgramShape.Answer.values()) {
+      for (ProgramTraits.ResultKind resultKind : ProgramTraits.ResultKind.values()) {
         assertSurvives(
             ProgramCodecs.SHAPE,
-            new ProgramShape(
+            new ProgramTraits(
                 Sha256.parse("ab".repeat(32)),
                 split,
-                answer,
+                resultKind,
                 Integer.MAX_VALUE,
                 List.of("processors")));
       }
@@ -95,14 +95,14 @@ final class ProgramCodecsTest {
   @Test
   void theStateOfAReductionHasAFixedLayoutAndAShortOneIsRefused() {
     String md5 = "0f".repeat(16);
-    var answer =
-        new ReducedAnswer(
+    var reductionResult =
+        new ReductionResult(
             2, md5, new Content.Inline(new ChunkId(0, 9), Bytes.copyOf(new byte[] {5, 6})));
-    byte[] state = answer.state().toArray();
+    byte[] state = reductionResult.state().toArray();
     assertThat(Text.hex(state)).isEqualTo(md5 + "00000002" + "0000000000000009" + "0506");
-    assertThat(ReducedAnswer.of(NO_CHUNKS, answer.state())).isEqualTo(answer);
+    assertThat(ReductionResult.of(NO_CHUNKS, reductionResult.state())).isEqualTo(reductionResult);
     for (int length : List.of(0, 15, 17, state.length - 1)) {
-      assertThatThrownBy(() -> ReducedAnswer.of(NO_CHUNKS, Bytes.copyOf(state, 0, length)))
+      assertThatThrownBy(() -> ReductionResult.of(NO_CHUNKS, Bytes.copyOf(state, 0, length)))
           .isInstanceOf(MillraceException.class);
     }
   }

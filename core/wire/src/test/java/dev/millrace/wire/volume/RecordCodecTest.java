@@ -15,13 +15,14 @@ import org.junit.jupiter.api.Test;
 final class RecordCodecTest {
   private static final RecordHeader.Place PLACE =
       new RecordHeader.Place(0x1122334455667788L, 8192, 4096);
-  private static final RecordCodec.Site SITE = new RecordCodec.Site(5, PLACE.segmentNonce(), 8192);
+  private static final RecordCodec.ExpectedPosition SITE =
+      new RecordCodec.ExpectedPosition(5, PLACE.segmentNonce(), 8192);
   private static final List<RecordHeader> HEADERS =
       List.of(
           new RecordHeader.Chunk(
-              new ChunkId(5, -9), 77, new RecordShape(5_000, 100), 0x1234, PLACE),
+              new ChunkId(5, -9), 77, new RecordLayout(5_000, 100), 0x1234, PLACE),
           new RecordHeader.Chunk(
-              new ChunkId(5, 1), 1, new RecordShape(Limits.CHUNK_BYTES, 0), -1, PLACE),
+              new ChunkId(5, 1), 1, new RecordLayout(Limits.CHUNK_BYTES, 0), -1, PLACE),
           new RecordHeader.Tombstone(new ChunkId(5, 3), 77, 2, 4096, PLACE),
           new RecordHeader.Mark(5, PLACE));
 
@@ -33,7 +34,7 @@ final class RecordCodecTest {
   void whatIsEncodedIsDecoded() {
     for (RecordHeader header : HEADERS) {
       assertThat(RecordCodec.decode(encode(header), 0, SITE))
-          .isEqualTo(new Decoded.Whole<>(header));
+          .isEqualTo(new Decoded.Intact<>(header));
     }
     assertThat(RecordCodec.decode(new byte[512], 0, SITE)).isEqualTo(new Decoded.Blank<>());
   }
@@ -77,11 +78,11 @@ final class RecordCodecTest {
   @Test
   void aRecordCountsOnlyWhereItWasWritten() {
     byte[] bytes = encode(HEADERS.getFirst());
-    for (RecordCodec.Site other :
+    for (RecordCodec.ExpectedPosition other :
         List.of(
-            new RecordCodec.Site(6, SITE.segmentNonce(), 8192),
-            new RecordCodec.Site(5, 1, 8192),
-            new RecordCodec.Site(5, SITE.segmentNonce(), 8704))) {
+            new RecordCodec.ExpectedPosition(6, SITE.segmentNonce(), 8192),
+            new RecordCodec.ExpectedPosition(5, 1, 8192),
+            new RecordCodec.ExpectedPosition(5, SITE.segmentNonce(), 8704))) {
       assertThat(RecordCodec.decode(bytes, 0, other))
           .isInstanceOfSatisfying(
               Decoded.Damaged.class, damaged -> assertThat(damaged.corrected()).isNull());
@@ -90,11 +91,11 @@ final class RecordCodecTest {
 
   @Test
   void shapesFollowTheirAlignment() {
-    RecordShape small = new RecordShape(5_000, 100);
+    RecordLayout small = new RecordLayout(5_000, 100);
     assertThat(small.large()).isFalse();
     assertThat(small.dataOffset()).isEqualTo(128 + 100 + 4);
     assertThat(small.extentBytes()).isEqualTo(5_632);
-    RecordShape large = new RecordShape(Limits.CHUNK_BYTES, 300);
+    RecordLayout large = new RecordLayout(Limits.CHUNK_BYTES, 300);
     assertThat(large.dataOffset()).isEqualTo(4096);
     assertThat(large.extentBytes() % 512).isZero();
   }
@@ -103,7 +104,7 @@ final class RecordCodecTest {
   void aSegmentHeaderIsHadBackFromItsCopy() {
     SegmentHeader header = new SegmentHeader(5, 2, 99, new DiskId(new Id128(1, 2)));
     byte[] block = header.encode();
-    assertThat(SegmentHeader.decode(block)).isEqualTo(new Decoded.Whole<>(header));
+    assertThat(SegmentHeader.decode(block)).isEqualTo(new Decoded.Intact<>(header));
     Arrays.fill(block, 0, 512, (byte) 1);
     assertThat(SegmentHeader.decode(block))
         .isInstanceOfSatisfying(

@@ -49,7 +49,7 @@ final class ClientCodecTest {
   }
 
   private static Message message(String name) throws IOException {
-    return ((Envelope.Whole) MessageCodec.read(golden(name))).message();
+    return ((Envelope.Valid) MessageCodec.read(golden(name))).message();
   }
 
   private static void assertWritten(String name, Call call, Message message) throws IOException {

@@ -5,7 +5,7 @@ import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
-import dev.millrace.cli.command.Values;
+import dev.millrace.cli.command.ValueParser;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Table;
 import dev.millrace.client.access.Capability;
@@ -58,14 +58,14 @@ public final class AccessCommand implements Command {
           new Withhold(
               user, capabilities(arguments, "--withhold"), capabilities(arguments, "--allow"));
       var withheld = session.call(AccessOperations.WITHHOLD, request);
-      session.answer(withheld, text(withheld, user));
+      session.printResult(withheld, text(withheld, user));
     } else if (end.isPresent()) {
       if (place.isEmpty() || user.isPresent()) {
         throw new UsageException(
             "--end requires a location and can't be used with --user: use 'millrace access BUCKET --end ID'");
       }
       AccessEntry ended = session.call(AccessOperations.END, new EndAccess(place.get(), end.get()));
-      session.answer(ended, "ended: " + line(ended));
+      session.printResult(ended, "ended: " + line(ended));
     } else {
       list(new ListAccess(place, user, false), session);
     }
@@ -74,7 +74,7 @@ public final class AccessCommand implements Command {
   private static void list(ListAccess request, Session session) {
     AccessReport report = session.call(AccessOperations.LIST, request);
     if (session.json()) {
-      session.answer(report, "");
+      session.printResult(report, "");
       return;
     }
     var table = new Table("WHO", "CAN", "BY", "WHERE", "ID", "DETAIL");
@@ -117,7 +117,7 @@ public final class AccessCommand implements Command {
   private static Set<Capability> capabilities(Arguments arguments, String option) {
     return arguments.value(option).stream()
         .flatMap(words -> Stream.of(words.split(",", -1)))
-        .map(word -> Values.constant(option, word.strip(), Capability.values()))
+        .map(word -> ValueParser.constant(option, word.strip(), Capability.values()))
         .collect(Collectors.toSet());
   }
 

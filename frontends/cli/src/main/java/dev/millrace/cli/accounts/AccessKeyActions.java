@@ -43,7 +43,7 @@ final class AccessKeyActions {
             .map(id -> new ChosenKey(id, Passwords.firstLine(session.terminal().in()), request))
             .map(it -> session.call(AccessKeyOperations.CREATE_CHOSEN, it))
             .orElseGet(() -> session.call(AccessKeyOperations.CREATE, request));
-    session.answer(
+    session.printResult(
         key,
         "AWS_ACCESS_KEY_ID=%s\nAWS_SECRET_ACCESS_KEY=%s\nAWS_ENDPOINT_URL=%s"
             .formatted(key.accessKey(), key.secretKey(), key.endpoint()));
@@ -75,7 +75,7 @@ final class AccessKeyActions {
       if (!found.ended().isEmpty()) {
         session.line("");
         print(found.ended(), "ENDED BY A RESTORE", user.isEmpty(), session);
-        session.remark(
+        session.printNotice(
             "create a replacement with 'millrace users key NAME', adding --access-key ID --secret-stdin to keep the credentials that your programs already use. To remove a revoked key from this list, run 'millrace users revoke-key NAME ID'");
       }
       return;
@@ -121,6 +121,6 @@ final class AccessKeyActions {
 
   static void revoke(String user, String id, Session session) {
     var _ = session.call(AccessKeyOperations.REVOKE, new RevokeKey(Optional.of(user), id));
-    session.answer(Map.of("revoked", id), "revoked " + id);
+    session.printResult(Map.of("revoked", id), "revoked " + id);
   }
 }

@@ -71,12 +71,12 @@ public final class AuditCommand implements Command {
       arguments.refuse(OF_LISTING, refusal);
       arguments.refuse(List.of("--keep"), refusal);
       var pruned = session.call(AuditOperations.PRUNE_AUDIT, new PruneAudit(before.get()));
-      session.answer(pruned, "deleted entries: " + pruned.entries());
+      session.printResult(pruned, "deleted entries: " + pruned.entries());
     } else if (keep.isPresent()) {
       arguments.refuse(OF_LISTING, "--keep applies to all entries: leave out %s");
       var rule = new AuditRule(arguments.lifetimeMillis("--keep", "forever").filter(it -> it > 0));
       var pruned = session.call(AuditOperations.SET_AUDIT_RULE, rule);
-      session.answer(
+      session.printResult(
           pruned, "entries stay " + keep.get() + "; deleted entries: " + pruned.entries());
     } else {
       show(arguments, zone, session);
@@ -94,7 +94,7 @@ public final class AuditCommand implements Command {
         "save the head somewhere outside Millrace, and pass it as --head the next time you verify the log");
     lines.add("this check can't prove:");
     found.unproven().forEach(it -> lines.add("  " + it));
-    session.answer(found, String.join("\n", lines));
+    session.printResult(found, String.join("\n", lines));
     if (!found.intact()) {
       session.status(ExitStatus.FAILED);
     }

@@ -42,7 +42,7 @@ public final class ClientsCommand implements Command {
       case "revoke" -> {
         String id = arguments.word(1);
         session.cluster().revokeClientKey(id);
-        session.answer(Map.of("revoked", id), "revoked client key " + Printable.of(id));
+        session.printResult(Map.of("revoked", id), "revoked client key " + Printable.of(id));
       }
       default -> list(session);
     }

@@ -44,7 +44,7 @@ final class GrantArguments {
   static void attach(List<String> words, boolean group, Session session) {
     var request = new Attach(words.get(1), group, words.get(2));
     var _ = session.call(PolicyOperations.ATTACH, request);
-    session.answer(
+    session.printResult(
         Map.of("attached", request.policy()),
         "gave the policy " + Printable.of(request.policy()) + " to " + request.name());
   }
@@ -54,7 +54,7 @@ final class GrantArguments {
     var request = new Detach(words.get(1), group, words.get(2));
     var _ = session.call(MinioUserOperations.DETACH, request);
     RemainingAccess.afterRemoval(session)
-        .answer(
+        .printResult(
             Map.of("detached", request.policy()),
             "took the policy " + Printable.of(request.policy()) + " from " + request.name());
   }

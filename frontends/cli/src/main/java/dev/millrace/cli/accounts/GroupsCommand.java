@@ -49,7 +49,7 @@ public final class GroupsCommand implements Command {
         String name = arguments.word(1);
         var _ = session.call(AccountOperations.REMOVE_GROUP, new Named(name));
         RemainingAccess.afterRemoval(session)
-            .answer(Map.of("removed", name), "removed group " + name);
+            .printResult(Map.of("removed", name), "removed group " + name);
       }
       default -> change(arguments.action(), arguments.words(), session);
     }
@@ -73,9 +73,10 @@ public final class GroupsCommand implements Command {
     switch (action) {
       case "revoke" ->
           RemainingAccess.afterRevoking(GrantArguments.parse(words), group.members(), session)
-              .answer(RecordJson.fields(group), text);
-      case "leave" -> RemainingAccess.afterRemoval(session).answer(RecordJson.fields(group), text);
-      default -> session.answer(group, text);
+              .printResult(RecordJson.fields(group), text);
+      case "leave" ->
+          RemainingAccess.afterRemoval(session).printResult(RecordJson.fields(group), text);
+      default -> session.printResult(group, text);
     }
   }
 

@@ -100,12 +100,12 @@ public final class LoginCommand implements Command {
     previous
         .filter(login -> !login.token().reveal().equals(current.token().reveal()))
         .flatMap(login -> LogoutCommand.endSession(login, home))
-        .ifPresent(failure -> session.remark(String.valueOf(failure.getMessage())));
+        .ifPresent(failure -> session.printNotice(String.valueOf(failure.getMessage())));
     learnGateways(current, home);
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("server", server.toString());
     fields.put("user", user);
-    session.answer(
+    session.printResult(
         fields,
         "logged in at " + server + " as " + user + "; commands go there until 'millrace logout'");
   }

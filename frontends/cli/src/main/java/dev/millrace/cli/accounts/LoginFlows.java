@@ -95,7 +95,7 @@ final class LoginFlows {
   }
 
   private static void ask(String url, String code, Session session) {
-    session.remark(
+    session.printNotice(
         "open " + Printable.of(url) + " in a browser, and confirm the code " + Printable.of(code));
   }
 

@@ -26,13 +26,13 @@ public final class LogoutCommand implements Command {
     Path home = session.home();
     Optional<Login> login = Login.find(home);
     if (login.isEmpty()) {
-      session.answer(Map.of("loggedOut", false), "not logged in");
+      session.printResult(Map.of("loggedOut", false), "not logged in");
       return;
     }
     Login.remove(home);
     endSession(login.get(), home).ifPresent(session::report);
     Login.forgetGateways(home);
-    session.answer(
+    session.printResult(
         Map.of("loggedOut", true),
         "logged out of "
             + login.get().server()

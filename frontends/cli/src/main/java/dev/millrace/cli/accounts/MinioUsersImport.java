@@ -75,7 +75,7 @@ public final class MinioUsersImport {
             "key '%1$s': it was imported earlier, but is not in this archive: revoke it with 'millrace users revoke-key %2$s %1$s'"
                 .formatted(id, account)));
     print();
-    session.remark(
+    session.printNotice(
         "policies that apply to all buckets now also cover buckets that weren't imported from MinIO: run 'millrace access' to review who has access");
   }
 
@@ -119,7 +119,7 @@ public final class MinioUsersImport {
                 Printable.count(groups, GROUP),
                 Printable.count(keys, KEY),
                 failed));
-    session.answer(
+    session.printResult(
         new TreeMap<>(
             Map.of(
                 "users",

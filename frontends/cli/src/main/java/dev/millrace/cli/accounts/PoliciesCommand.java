@@ -8,7 +8,7 @@ import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
-import dev.millrace.cli.command.Values;
+import dev.millrace.cli.command.ValueParser;
 import dev.millrace.cli.local.LocalErrors;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Table;
@@ -59,7 +59,7 @@ public final class PoliciesCommand implements Command {
       case "rm" -> {
         String name = arguments.word(1);
         var _ = session.call(PolicyOperations.REMOVE, new Named(name));
-        session.answer(Map.of("removed", name), "removed policy " + Printable.of(name));
+        session.printResult(Map.of("removed", name), "removed policy " + Printable.of(name));
       }
       default -> dialect(arguments, session);
     }
@@ -79,15 +79,15 @@ public final class PoliciesCommand implements Command {
               + "': no such policy: run 'millrace policies' to list them");
     }
     for (NamedPolicy policy : found) {
-      session.answer(
+      session.printResult(
           policy,
           policy
               .document()
               .lines()
               .map(line -> Printable.of(line.replace("\t", "  ")))
               .collect(Collectors.joining("\n")));
-      session.remark(holders(policy));
-      policy.leftOut().forEach(session::remark);
+      session.printNotice(holders(policy));
+      policy.leftOut().forEach(session::printNotice);
     }
   }
 
@@ -99,8 +99,8 @@ public final class PoliciesCommand implements Command {
       throw LocalErrors.reading(file, e);
     }
     NamedPolicy policy = session.call(PolicyOperations.SET, new SetPolicy(name, document));
-    session.answer(policy, "set policy " + Printable.of(name) + "; " + holders(policy));
-    policy.leftOut().forEach(session::remark);
+    session.printResult(policy, "set policy " + Printable.of(name) + "; " + holders(policy));
+    policy.leftOut().forEach(session::printNotice);
   }
 
   private static void dialect(Arguments arguments, Session session) {
@@ -109,10 +109,10 @@ public final class PoliciesCommand implements Command {
     BucketDialect answer =
         arguments
             .optionalWord(2)
-            .map(word -> Values.constant(Values.WORD, word, Dialect.values()))
+            .map(word -> ValueParser.constant(ValueParser.WORD, word, Dialect.values()))
             .map(it -> node.call(PolicyOperations.SET_DIALECT, new BucketDialect(bucket, it)))
             .orElseGet(() -> node.call(PolicyOperations.DIALECT, new OfBucket(bucket)));
-    session.answer(
+    session.printResult(
         answer,
         bucket
             + switch (answer.dialect()) {

@@ -50,7 +50,7 @@ record RemainingAccess(
   /// Prints the command's result and the remaining access. The change has already been made, so a
   /// failed lookup is only a warning. The command fails if an account's policy still grants a
   /// revoked permission.
-  void answer(Map<String, ?> json, String text) {
+  void printResult(Map<String, ?> json, String text) {
     Map<String, Object> fields = new LinkedHashMap<>(json);
     List<String> lines = new ArrayList<>(List.of(text));
     Set<String> policies = new TreeSet<>();
@@ -70,9 +70,9 @@ record RemainingAccess(
                 + " more: run 'millrace access' to list them");
       }
     } catch (MillraceException e) {
-      session.remark("other access may remain, see 'millrace access': " + e.getMessage());
+      session.printNotice("other access may remain, see 'millrace access': " + e.getMessage());
     }
-    session.answer(fields, String.join("\n", lines));
+    session.printResult(fields, String.join("\n", lines));
     for (String policy : policies) {
       session.report(
           ErrorCode.PRECONDITION_FAILED,

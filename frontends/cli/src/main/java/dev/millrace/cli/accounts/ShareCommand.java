@@ -69,7 +69,7 @@ public final class ShareCommand implements Command {
       case "revoke" -> {
         String id = arguments.word(1);
         var _ = session.call(LinkOperations.REVOKE_LINK, new LinkId(id));
-        session.answer(Map.of("revoked", id), "revoked link " + Printable.of(id));
+        session.printResult(Map.of("revoked", id), "revoked link " + Printable.of(id));
       }
       default -> create(ObjectName.parse(arguments.word(0)), arguments, session);
     }
@@ -98,19 +98,19 @@ public final class ShareCommand implements Command {
               e)
           : e;
     }
-    session.answer(link, link.url().orElseThrow());
+    session.printResult(link, link.url().orElseThrow());
     if (!name.folder()) {
       warnOfExpiry(name, link, session);
     }
     if (Hosts.isLoopbackUrl(link.url().orElseThrow())) {
-      session.remark(
+      session.printNotice(
           "this link works only on this machine: enable network access in the console's Settings, or set api.host in millrace.toml");
     }
     if (!session.millrace().remote()) {
-      session.remark(
+      session.printNotice(
           "no node is running: the link will only work while 'millrace up' is running at this address");
     } else if (session.interactive()) {
-      session.remark(
+      session.printNotice(
           "link %s works until %s"
               .formatted(
                   link.id(), link.expiresMillis().map(session::time).orElse("it is revoked")));
@@ -124,7 +124,7 @@ public final class ShareCommand implements Command {
             why.keptUntilMillis()
                 .filter(end -> end < link.expiresMillis().orElse(Long.MAX_VALUE))
                 .ifPresent(end ->
-                    session.remark(
+                    session.printNotice(
                         "the file expires before the link does, at "
                             + session.time(end)
                             + ": "

@@ -11,7 +11,7 @@ import dev.millrace.cli.command.ExitStatus;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
-import dev.millrace.cli.command.Values;
+import dev.millrace.cli.command.ValueParser;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Table;
 import dev.millrace.client.operation.AccountOperations;
@@ -65,7 +65,7 @@ public final class SignInCommand implements Command {
       case "show" -> show(session.call(SignInAdminOperations.SHOW), session);
       case "set" -> {
         var request = new ChangeSignIn(values(arguments, session));
-        session.answer(
+        session.printResult(
             session.call(SignInAdminOperations.CHANGE, request),
             "saved " + String.join(", ", request.values().keySet()));
       }
@@ -73,7 +73,7 @@ public final class SignInCommand implements Command {
           test(new TestSignIn(values(arguments, session), arguments.value("--user")), session);
       case "check" -> {
         SignInState state = session.call(SignInAdminOperations.CHECK);
-        session.answer(
+        session.printResult(
             state,
             state.problems().isEmpty()
                 ? "checked for users who have left; run 'millrace sign-in ls' to see the result"
@@ -82,18 +82,19 @@ public final class SignInCommand implements Command {
       }
       case "ls" -> list(session.call(AccountOperations.LIST_USERS).users(), session);
       case "link" -> {
-        boolean ldap = Values.oneOf(Values.WORD, arguments.word(2), "ldap", "oidc").equals("ldap");
+        boolean ldap =
+            ValueParser.oneOf(ValueParser.WORD, arguments.word(2), "ldap", "oidc").equals("ldap");
         Optional<String> person = Optional.of(arguments.word(3));
         var request =
             ldap
                 ? new LinkAccount(arguments.word(1), person, Optional.empty())
                 : new LinkAccount(arguments.word(1), Optional.empty(), person);
         User user = session.call(SignInAdminOperations.LINK, request);
-        session.answer(user, "linked " + user.name() + ", and removed its local password");
+        session.printResult(user, "linked " + user.name() + ", and removed its local password");
       }
       case "unlink" -> {
         User user = session.call(SignInAdminOperations.UNLINK, new Named(arguments.word(1)));
-        session.answer(
+        session.printResult(
             user,
             "%s is a local account, and %s; to let the user sign in, run 'millrace users invite %s'"
                 .formatted(user.name(), UsersCommand.state(user), user.name()));
@@ -108,7 +109,7 @@ public final class SignInCommand implements Command {
   }
 
   private static void show(SignInState state, Session session) {
-    session.answer(
+    session.printResult(
         state,
         state.settings().stream()
             .map(it ->
@@ -119,12 +120,12 @@ public final class SignInCommand implements Command {
                         : Text.printable(it.value().replace("\n", "; ")))
                     + (it.fromFile() ? "  (in millrace.toml)" : ""))
             .collect(Collectors.joining("\n")));
-    state.problems().forEach(session::remark);
+    state.problems().forEach(session::printNotice);
   }
 
   private static void test(TestSignIn request, Session session) {
     SignInReport report = session.call(SignInAdminOperations.TEST, request);
-    session.answer(
+    session.printResult(
         report,
         report.findings().stream()
             .map(it -> mark(it) + Printable.of(it.text()))

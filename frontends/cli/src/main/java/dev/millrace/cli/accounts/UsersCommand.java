@@ -117,11 +117,11 @@ public final class UsersCommand implements Command {
       case "set" -> set(name, arguments, session);
       case "invite" -> {
         InvitationLink link = session.call(SignInOperations.INVITE, new Named(name));
-        session.answer(link, link.url());
+        session.printResult(link, link.url());
       }
       case "reset-second-factor" -> {
         User user = session.call(SignInOperations.RESET_SECOND_FACTOR, new Named(name));
-        session.answer(user, "turned off the second factor of " + name);
+        session.printResult(user, "turned off the second factor of " + name);
       }
       case "disable", "enable" -> {
         change(
@@ -135,12 +135,14 @@ public final class UsersCommand implements Command {
       case "password" -> {
         var request = new SetPassword(name, Passwords.read(arguments, session));
         User user = session.call(AccountOperations.SET_PASSWORD, request);
-        session.answer(user, "set the password for " + name + " and signed out their sessions");
+        session.printResult(
+            user, "set the password for " + name + " and signed out their sessions");
       }
       case "rm" -> {
         var _ = session.call(AccountOperations.REMOVE_USER, new Named(name));
         RemainingAccess.afterRemoval(session)
-            .answer(Map.of("removed", name), "removed account " + name + "; its files were kept");
+            .printResult(
+                Map.of("removed", name), "removed account " + name + "; its files were kept");
         nameStoppedRules(name, session);
       }
       case "grant", "revoke" -> {
@@ -155,10 +157,10 @@ public final class UsersCommand implements Command {
                 : "; and those of its groups: " + String.join(", ", user.groups());
         String text = "rights of " + name + ": " + rights(user) + groups;
         if (action.equals("grant")) {
-          session.answer(user, text);
+          session.printResult(user, text);
         } else {
           RemainingAccess.afterRevoking(rights, List.of(name), session)
-              .answer(RecordJson.fields(user), text);
+              .printResult(RecordJson.fields(user), text);
         }
       }
       case "attach" -> GrantArguments.attach(arguments.words(), false, session);
@@ -173,7 +175,7 @@ public final class UsersCommand implements Command {
         var _ =
             session.call(
                 AccountOperations.REVOKE_CREDENTIAL, new RevokeCredential(Optional.of(name), id));
-        session.answer(Map.of("revoked", id), "revoked " + id);
+        session.printResult(Map.of("revoked", id), "revoked " + id);
       }
     }
   }
@@ -188,15 +190,15 @@ public final class UsersCommand implements Command {
             arguments.value("--full-name"),
             arguments.value("--email"));
     User user = session.call(AccountOperations.ADD_USER, request);
-    session.answer(
+    session.printResult(
         user, "created " + user.role().word() + " " + name + "; permissions: " + rights(user));
     if (user.grants().isEmpty() && user.role() == Role.USER) {
-      session.remark(
+      session.printNotice(
           "bucket '%s' already exists, so the new account was not given access to it: see 'millrace users grant'"
               .formatted(name));
     }
     if (!user.hasPassword()) {
-      session.remark(
+      session.printNotice(
           "to let this user sign in, set a password with 'millrace users password %s' or create an invitation link with 'millrace users invite %s'"
               .formatted(name, name));
     }
@@ -228,7 +230,7 @@ public final class UsersCommand implements Command {
     Map<String, Object> fields =
         RecordJson.fields(session.call(AccountOperations.CHANGE_USER, change));
     fields.put("quota", RecordJson.fields(usage));
-    session.answer(
+    session.printResult(
         fields,
         "%s: uses %s; slots: %s"
             .formatted(
@@ -241,7 +243,7 @@ public final class UsersCommand implements Command {
     for (RuleStatus rule :
         session.call(RuleOperations.LIST_RULES, new RuleFilter(Optional.empty())).rules()) {
       if (rule.owner().equals(owner)) {
-        session.remark(
+        session.printNotice(
             "the rule %s owned by %s has stopped processing files: transfer it to another account with 'millrace rules edit %s --owner NAME'"
                 .formatted(rule.name(), owner, rule.name()));
       }
@@ -250,7 +252,7 @@ public final class UsersCommand implements Command {
 
   private static void change(ChangeUser request, Session session) {
     User user = session.call(AccountOperations.CHANGE_USER, request);
-    session.answer(
+    session.printResult(
         user,
         "%s: %s, %s, %s run shell commands"
             .formatted(
@@ -285,7 +287,7 @@ public final class UsersCommand implements Command {
             AccessKeyActions.lifetimeMillis(arguments),
             AccessKeyActions.limit(arguments));
     Issued issued = session.call(AccountOperations.CREATE_TOKEN, request);
-    session.answer(issued, issued.token());
+    session.printResult(issued, issued.token());
     session.hint("the token is shown only once: send it as 'Authorization: Bearer TOKEN'");
   }
 

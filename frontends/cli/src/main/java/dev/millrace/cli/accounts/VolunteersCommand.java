@@ -45,7 +45,7 @@ public final class VolunteersCommand implements Command {
       case "revoke" -> {
         String name = arguments.word(1);
         var _ = session.call(VolunteerOperations.REVOKE_VOLUNTEER, new Name(name));
-        session.answer(Map.of("revoked", name), "revoked volunteer " + Printable.of(name));
+        session.printResult(Map.of("revoked", name), "revoked volunteer " + Printable.of(name));
       }
       default -> list(session);
     }
@@ -53,7 +53,7 @@ public final class VolunteersCommand implements Command {
 
   private static void allow(Allowance request, Session session) {
     var _ = session.call(VolunteerOperations.ALLOW_VOLUNTEERS, request);
-    session.answer(
+    session.printResult(
         request,
         request.allowed()
             ? "jobs with --volunteers may send the files of '%s' to volunteers, who can read them"
@@ -63,15 +63,15 @@ public final class VolunteersCommand implements Command {
 
   private static void add(String name, Session session) {
     Invitation invitation = session.call(VolunteerOperations.ADD_VOLUNTEER, new Name(name));
-    session.answer(invitation, invitation.command());
+    session.printResult(invitation, invitation.command());
     if (!session.millrace().remote()) {
-      session.remark(
+      session.printNotice(
           "no node is running: start one with 'millrace up' before the volunteer connects, and pass the volunteer any --fingerprint that it prints");
     } else if (invitation.url().startsWith("http:")) {
-      session.remark(
+      session.printNotice(
           "this address works only on this machine: see docs/https.md to enable network access");
     } else if (session.interactive()) {
-      session.remark("run this command on the volunteer PC; the token is shown only once");
+      session.printNotice("run this command on the volunteer PC; the token is shown only once");
     }
   }
 

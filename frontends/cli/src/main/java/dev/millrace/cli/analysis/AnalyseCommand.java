@@ -2,7 +2,7 @@ package dev.millrace.cli.analysis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.millrace.analysis.cohort.ScriptChecks;
+import dev.millrace.analysis.cohort.ScriptFindings;
 import dev.millrace.analysis.io.Json;
 import dev.millrace.analysis.job.Redaction;
 import dev.millrace.analysis.report.Report;
@@ -36,7 +36,7 @@ import dev.millrace.model.KeyFilter;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VolunteerUse;
 import dev.millrace.model.VolunteerWork;
-import dev.millrace.tables.Doubt;
+import dev.millrace.tables.FormatQuestion;
 import dev.millrace.tables.Source;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -106,14 +106,14 @@ public final class AnalyseCommand implements Command {
     AnalysisFolder folder = AnalysisFolder.of(output, session);
     ask(recordings, template, session);
     if (session.status() != 0) {
-      session.remark("nothing was analysed");
+      session.printNotice("nothing was analysed");
       return;
     }
     if (volunteers.wanted()) {
       recordings.stream()
           .filter(one -> Redaction.staysInCluster(one.files(), one.template(template)))
           .forEach(one ->
-              session.remark(
+              session.printNotice(
                   one.name()
                       + ": it may identify a person, so it won't be sent to volunteers: the cluster's own workers will analyse it"));
     }
@@ -144,7 +144,7 @@ public final class AnalyseCommand implements Command {
     folder.put(Report.FILE, Json.indented(totals).getBytes(UTF_8));
     cohort.write(recordings, folder, session);
     print(totals, session);
-    volunteered.ifPresent(work -> session.remark(work.describe()));
+    volunteered.ifPresent(work -> session.printNotice(work.describe()));
   }
 
   /// Returns the template described by `--template`, `--answer` and `--no-cleaned`, in the form
@@ -165,16 +165,17 @@ public final class AnalyseCommand implements Command {
   /// question, the command proceeds, and only that file fails.
   private static void ask(List<Recordings.Found> recordings, Template template, Session session) {
     boolean alone = recordings.size() == 1;
-    Map<Recordings.Found, List<Doubt>> doubts = new LinkedHashMap<>();
+    Map<Recordings.Found, List<FormatQuestion>> questions = new LinkedHashMap<>();
     for (Recordings.Found recording : recordings) {
       session.stop().check();
-      doubts.put(recording, recording.doubts(template));
+      questions.put(recording, recording.questions(template));
     }
     if (alone
-        || doubts.values().stream()
+        || questions.values().stream()
             .flatMap(List::stream)
-            .anyMatch(doubt -> !doubt.id().equals("clock.rate"))) {
-      doubts.forEach((recording, own) -> AnalysisArguments.report(recording, own, alone, session));
+            .anyMatch(question -> !question.id().equals("clock.rate"))) {
+      questions.forEach(
+          (recording, own) -> AnalysisArguments.report(recording, own, alone, session));
     }
   }
 
@@ -202,7 +203,7 @@ public final class AnalyseCommand implements Command {
       progress = jobs.await(oldest.job(), progress.revision(), POLL);
     }
     running.removeFirst();
-    progress.notes().stream().filter(printedNotes::add).forEach(session::remark);
+    progress.notes().stream().filter(printedNotes::add).forEach(session::printNotice);
     if (progress.job().state() != JobState.SUCCEEDED) {
       fail(oldest.name(), JobText.failure(progress.job()), session);
       return;
@@ -234,7 +235,7 @@ public final class AnalyseCommand implements Command {
                 ErrorCode.PROGRAM_FAILED,
                 "%s: %s: see 'millrace logs %s', and store the script again"
                     .formatted(
-                        Text.printable(oldest.name()), ScriptChecks.failure(why), computed)));
+                        Text.printable(oldest.name()), ScriptFindings.failure(why), computed)));
   }
 
   private void fail(String name, MillraceException why, Session session) {

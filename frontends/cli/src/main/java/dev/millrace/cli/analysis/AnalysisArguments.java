@@ -16,13 +16,13 @@ import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
-import dev.millrace.cli.command.Values;
+import dev.millrace.cli.command.ValueParser;
 import dev.millrace.cli.environments.EnvironmentNames;
 import dev.millrace.cli.local.LocalErrors;
 import dev.millrace.cli.local.PathNames;
 import dev.millrace.cli.local.SpecialFiles;
 import dev.millrace.model.ListRequest;
-import dev.millrace.tables.Doubt;
+import dev.millrace.tables.FormatQuestion;
 import dev.millrace.tables.Source;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -99,7 +99,7 @@ final class AnalysisArguments {
     for (String answer : arguments.values("--answer")) {
       Matcher parts = ANSWER.matcher(answer);
       if (!parts.matches()) {
-        throw Values.wrong("--answer", answer, "invalid answer: use SETTING=VALUE");
+        throw ValueParser.invalidValue("--answer", answer, "invalid answer: use SETTING=VALUE");
       }
       template =
           parts.group(1) == null
@@ -144,9 +144,10 @@ final class AnalysisArguments {
     leftOut.entrySet().stream()
         .limit(MAX_NAMED)
         .forEach(file ->
-            session.remark(Text.printable(file.getKey()) + ": left out: " + file.getValue()));
+            session.printNotice(Text.printable(file.getKey()) + ": left out: " + file.getValue()));
     if (leftOut.size() > MAX_NAMED) {
-      session.remark(leftOut.size() + " files were skipped in total; see report.json for the list");
+      session.printNotice(
+          leftOut.size() + " files were skipped in total; see report.json for the list");
     }
     if (recordings.found().isEmpty()) {
       throw new MillraceException(
@@ -200,14 +201,14 @@ final class AnalysisArguments {
   /// @param alone whether this is the command's only recording. If not, the suggested answers
   ///   include the file name
   static void report(
-      Recordings.Found recording, List<Doubt> doubts, boolean alone, Session session) {
+      Recordings.Found recording, List<FormatQuestion> questions, boolean alone, Session session) {
     String file =
         recording.name().substring(0, recording.name().lastIndexOf('/') + 1)
             + recording.files().getFirst().name();
-    for (Doubt doubt : doubts) {
+    for (FormatQuestion question : questions) {
       session.report(
           ErrorCode.BAD_INPUT,
-          file + ": " + (alone ? doubt.message() : doubt.messageAmongOthers(file)));
+          file + ": " + (alone ? question.message() : question.messageAmongOthers(file)));
     }
   }
 
@@ -222,7 +223,7 @@ final class AnalysisArguments {
               .map(Recordings.Found::place)
               .noneMatch(
                   new FileAnswer(parts.group(1), parts.group(2), parts.group(3))::holdsFor)) {
-        throw Values.wrong(
+        throw ValueParser.invalidValue(
             "--answer",
             answer,
             "no recording has this name: write the file's name with its extension");

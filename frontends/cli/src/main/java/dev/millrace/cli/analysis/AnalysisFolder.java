@@ -12,7 +12,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
-import dev.millrace.cli.command.Values;
+import dev.millrace.cli.command.ValueParser;
 import dev.millrace.cli.local.AtomicFile;
 import dev.millrace.cli.local.DataFolderGuard;
 import dev.millrace.cli.local.LocalErrors;
@@ -55,7 +55,8 @@ sealed interface AnalysisFolder {
       Path folder = session.path(typed).toAbsolutePath().normalize();
       DataFolderGuard.require(folder);
       if (Files.exists(folder) && !Files.isDirectory(folder)) {
-        throw Values.wrong("-o", typed, "a file with this name already exists: specify a folder");
+        throw ValueParser.invalidValue(
+            "-o", typed, "a file with this name already exists: specify a folder");
       }
       return new Local(session, folder);
     }
@@ -145,7 +146,7 @@ sealed interface AnalysisFolder {
       }
       if (replaces) {
         if (!before.equals(read(target.resolve(Report.FILE)))) {
-          session.remark(Text.printable(target.toString()) + ": replaced an existing result");
+          session.printNotice(Text.printable(target.toString()) + ": replaced an existing result");
         }
         OPTIONAL.stream()
             .filter(path -> !received.contains(path))

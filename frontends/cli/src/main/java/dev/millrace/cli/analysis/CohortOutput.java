@@ -1,8 +1,8 @@
 package dev.millrace.cli.analysis;
 
 import dev.millrace.analysis.cohort.CohortTable;
+import dev.millrace.analysis.cohort.FindingFormatter;
 import dev.millrace.analysis.cohort.Summaries;
-import dev.millrace.analysis.cohort.Wording;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.run.Recordings;
 import dev.millrace.analysis.run.StoredSource;
@@ -30,7 +30,7 @@ final class CohortOutput {
   private final Map<String, Integer> proposals = new TreeMap<>();
 
   void add(String name, Report report) {
-    Wording.proposal(report)
+    FindingFormatter.proposal(report)
         .ifPresent(text ->
             proposals.merge(
                 text + ": try --template " + report.proposedTemplate().orElseThrow(),
@@ -73,7 +73,7 @@ final class CohortOutput {
 
   void write(List<Recordings.Found> recordings, AnalysisFolder folder, Session session) {
     if (folder.find(CohortTable.FILE).filter(file -> !CohortTable.isTable(file)).isPresent()) {
-      session.remark(
+      session.printNotice(
           "cohort.csv: it was not written because the folder already contains an unrelated file with this name: rename that file and try again");
       return;
     }

@@ -2,7 +2,7 @@ package dev.millrace.cli.analysis;
 
 import dev.millrace.analysis.io.Json;
 import dev.millrace.analysis.layout.Layout;
-import dev.millrace.analysis.layout.Proposal;
+import dev.millrace.analysis.layout.TemplateProposal;
 import dev.millrace.analysis.run.Recordings;
 import dev.millrace.analysis.run.Templates;
 import dev.millrace.analysis.template.BuiltIn;
@@ -15,7 +15,7 @@ import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Table;
-import dev.millrace.tables.BadRecording;
+import dev.millrace.tables.UnreadableTableException;
 import java.util.List;
 import java.util.Map;
 
@@ -43,12 +43,13 @@ public final class TemplatesCommand implements Command {
         var added =
             new Templates(session.millrace())
                 .add(read.answer("name", arguments.value("--name").orElse(read.name())));
-        session.answer(added, "added template " + added.name() + ", revision " + added.revision());
+        session.printResult(
+            added, "added template " + added.name() + ", revision " + added.revision());
       }
       case "show" -> print(new Templates(session.millrace()).get(arguments.word(1)), session);
       case "rm" -> {
         new Templates(session.millrace()).remove(arguments.word(1));
-        session.answer(
+        session.printResult(
             Map.of("removed", arguments.word(1)), "removed template " + arguments.word(1));
       }
       default ->
@@ -68,12 +69,12 @@ public final class TemplatesCommand implements Command {
     Recordings.Found recording =
         AnalysisArguments.recordings(List.of(arguments.word(1)), session).found().getFirst();
     try {
-      Proposal proposal = recording.propose(given, Layout.Depth.COMPLETE);
+      TemplateProposal proposal = recording.propose(given, Layout.Depth.COMPLETE);
       print(
           proposal.template().answer("name", arguments.value("--name").orElse("proposed")),
           session);
-      AnalysisArguments.report(recording, proposal.doubts(), true, session);
-    } catch (BadRecording e) {
+      AnalysisArguments.report(recording, proposal.questions(), true, session);
+    } catch (UnreadableTableException e) {
       throw new MillraceException(ErrorCode.BAD_INPUT, String.valueOf(e.getMessage()), e);
     }
   }

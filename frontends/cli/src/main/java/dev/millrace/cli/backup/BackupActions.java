@@ -8,7 +8,7 @@ import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Timestamps;
 import dev.millrace.cli.command.UsageException;
-import dev.millrace.cli.command.Values;
+import dev.millrace.cli.command.ValueParser;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Progress;
 import dev.millrace.client.Millrace;
@@ -129,7 +129,7 @@ final class BackupActions {
             given("--keep-files"));
     AddedTarget added =
         (hasKey() ? store() : session.millrace()).call(BackupOperations.ADD_TARGET, request);
-    session.answer(
+    session.printResult(
         added,
         Printable.of(added.target())
             + " is ready for backups"
@@ -139,12 +139,12 @@ final class BackupActions {
                 .orElse(
                     request.disk().isPresent() ? ", with the recovery key of its other disks" : "")
             + "\nNext: 'millrace backup run', and 'millrace backup schedule daily'");
-    added.warnings().forEach(session::remark);
+    added.warnings().forEach(session::printNotice);
   }
 
   void replaceKey() {
     AddedTarget changed = store().call(BackupOperations.REPLACE_KEY, new OfTarget(target()));
-    session.answer(
+    session.printResult(
         changed,
         BackupText.recoveryKey(changed.recoveryKey().orElseThrow())
             + "\nNext, run 'millrace backup run' to re-encrypt the target with the new key. Keep the old key until you have done this for each of the target's disks");
@@ -164,14 +164,14 @@ final class BackupActions {
     Optional<String> disk = arguments.value("--disk");
     if (disk.isPresent()) {
       var _ = store().call(BackupOperations.REMOVE_DISK, new OfDisk(target(), disk.get()));
-      session.answer(
+      session.printResult(
           Map.of("removed", target(), "disk", disk.get()),
           "removed disk '%s' from the rotation; its snapshots were not deleted"
               .formatted(Printable.of(disk.get())));
       return;
     }
     var _ = store().call(BackupOperations.REMOVE_TARGET, new OfTarget(target()));
-    session.answer(
+    session.printResult(
         Map.of("removed", target()),
         "this store no longer backs up to %s; its snapshots were not deleted"
             .formatted(Printable.of(target())));
@@ -183,7 +183,7 @@ final class BackupActions {
       throw new UsageException("--at and --snapshot can't be combined: use only one of them");
     }
     if (!hasKey() && !arguments.flag("--at") && !arguments.flag("--snapshot")) {
-      all.get().failures().forEach(session::remark);
+      all.get().failures().forEach(session::printNotice);
     }
     if (!arguments.flag("--at")) {
       return arguments.value("--snapshot");
@@ -191,7 +191,7 @@ final class BackupActions {
     String text = arguments.value("--at").orElseThrow();
     long millis = Timestamps.parse(text, session.zone()).toEpochMilli();
     SnapshotList found = all.get();
-    found.failures().forEach(session::remark);
+    found.failures().forEach(session::printNotice);
     // Listings show whole seconds, so a time copied from a listing must select the snapshot shown
     // with it.
     Optional<String> id =
@@ -230,7 +230,7 @@ final class BackupActions {
       work.accept(reader, snapshot(() -> snapshots(reader)));
     } finally {
       if (reader.percentToVerify().isPresent() && !session.stop().requested()) {
-        session.remark(
+        session.printNotice(
             "the target is damaged: run 'millrace backup verify' for repair instructions");
         if (!hasKey()) {
           var _ =
@@ -292,14 +292,15 @@ final class BackupActions {
   }
 
   void schedule() {
-    var interval = Values.constant(Values.WORD, arguments.word(1), BackupInterval.values());
+    var interval =
+        ValueParser.constant(ValueParser.WORD, arguments.word(1), BackupInterval.values());
     BackupSchedule set =
         store()
             .call(
                 BackupOperations.SCHEDULE, new BackupSchedule(interval, arguments.value("--keep")));
-    session.answer(set, BackupText.schedule(set));
+    session.printResult(set, BackupText.schedule(set));
     if (interval != BackupInterval.OFF && !store().remote()) {
-      session.remark(
+      session.printNotice(
           "no node is running: scheduled backups only run while 'millrace up' is running");
     }
   }
@@ -363,7 +364,7 @@ final class BackupActions {
   void cancel() {
     Optional<BackupTask> running = status().task().filter(task -> task.report().isEmpty());
     running.ifPresent(task -> store().call(BackupOperations.CANCEL, new OfBackupTask(task.id())));
-    session.answer(
+    session.printResult(
         Map.of("cancelled", running.isPresent()),
         running.isPresent() ? "cancelled" : "no backup task is running");
   }

@@ -68,7 +68,7 @@ final class BackupDownload {
       throw absent(name, snapshot);
     }
     if (!output.equals("-")) {
-      session.answer(
+      session.printResult(
           Map.of("snapshot", snapshot, "files", files, "sizeBytes", bytes),
           "got %s (%s) from snapshot %s"
               .formatted(Printable.count(files, "file"), ByteUnits.format(bytes), snapshot));

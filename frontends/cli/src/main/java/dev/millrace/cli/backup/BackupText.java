@@ -139,7 +139,8 @@ public final class BackupText {
                   ? "run 'millrace backup resume' to resume the store, adding --restore-access to re-enable anything listed as switched off"
                   : "run 'millrace backup fill' to copy the files");
         });
-    session.answer(status, lines.stream().map(Printable::of).collect(Collectors.joining("\n")));
+    session.printResult(
+        status, lines.stream().map(Printable::of).collect(Collectors.joining("\n")));
   }
 
   static void printSnapshots(List<SnapshotSummary> snapshots, Session session) {
@@ -229,7 +230,7 @@ public final class BackupText {
   }
 
   static void print(BackupReport report, String first, Session session) {
-    session.answer(
+    session.printResult(
         fields(report),
         Stream.of(
                 Stream.of(first),

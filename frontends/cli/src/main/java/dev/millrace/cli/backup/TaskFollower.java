@@ -46,7 +46,7 @@ final class TaskFollower {
           throw e;
         }
         if (!told) {
-          session.remark("waiting for another backup task; 'millrace backup status' shows it");
+          session.printNotice("waiting for another backup task; 'millrace backup status' shows it");
         }
         session.stop().pause(PAUSE);
       }

@@ -37,18 +37,20 @@ public final class EventsCommand implements Command {
       case "add" -> add(arguments, session);
       case "test" -> {
         session.call(EventOperations.TEST_TARGET, new EventTargetName(arguments.word(1)));
-        session.answer(
+        session.printResult(
             Map.of("tested", arguments.word(1)), "the receiver has accepted a test event");
       }
       case "acknowledge" -> {
         session.call(EventOperations.ACKNOWLEDGE_LOSS, new EventTargetName(arguments.word(1)));
-        session.answer(Map.of("acknowledged", arguments.word(1)), "reset the count of lost events");
+        session.printResult(
+            Map.of("acknowledged", arguments.word(1)), "reset the count of lost events");
       }
       case "rm" -> {
         session.call(
             EventOperations.REMOVE_TARGET,
             new RemoveEventTarget(arguments.word(1), arguments.flag("--force")));
-        session.answer(Map.of("removed", arguments.word(1)), "removed target " + arguments.word(1));
+        session.printResult(
+            Map.of("removed", arguments.word(1)), "removed target " + arguments.word(1));
       }
       default -> list(session);
     }
@@ -63,7 +65,8 @@ public final class EventsCommand implements Command {
         session.call(
             EventOperations.SET_TARGET,
             new SetEventTarget(arguments.word(1), arguments.word(2), token));
-    session.answer(target, "buckets can send events to " + target.server() + " as " + target.arn());
+    session.printResult(
+        target, "buckets can send events to " + target.server() + " as " + target.arn());
   }
 
   private static void list(Session session) {
@@ -81,7 +84,8 @@ public final class EventsCommand implements Command {
                 target.buckets().stream().map(BucketName::value).collect(Collectors.joining(",")),
                 target.failure().orElse("")));
     if (!session.millrace().remote() && targets.stream().anyMatch(target -> target.waiting() > 0)) {
-      session.remark("no node is running, so events won't be sent until you run 'millrace up'");
+      session.printNotice(
+          "no node is running, so events won't be sent until you run 'millrace up'");
     }
   }
 }

@@ -150,7 +150,7 @@ final class ImportReport implements ImportListener, AutoCloseable {
       versions++;
       bytes += version.sizeBytes();
     }
-    copy.ifPresent(session::announce);
+    copy.ifPresent(session::warnIfUnderReplicated);
     show();
   }
 
@@ -180,7 +180,7 @@ final class ImportReport implements ImportListener, AutoCloseable {
     json.put("check", mode == ImportRun.Mode.CHECK);
     json.put(
         "notCarriedOver", Stream.concat(omitted.stream(), NEVER_CARRIED_OVER.stream()).toList());
-    session.answer(json, summary());
+    session.printResult(json, summary());
     if (session.json() || buckets.isEmpty()) {
       return;
     }

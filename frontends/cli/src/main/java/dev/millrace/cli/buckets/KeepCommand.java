@@ -15,7 +15,7 @@ import dev.millrace.client.operation.RetentionOperations.RuleEffect;
 import dev.millrace.client.operation.RetentionOperations.SetRule;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings.Versioning;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +56,7 @@ public final class KeepCommand implements Command {
     if (oldVersions.isEmpty() && byRequests.isEmpty()) {
       KeepRule rule = session.call(RetentionOperations.GET_KEEP_RULE, new OfBucket(bucket));
       Versioning versioning = versioning(bucket, session);
-      session.answer(fields(rule, versioning), text(rule, versioning));
+      session.printResult(fields(rule, versioning), text(rule, versioning));
       return;
     }
     boolean dryRun = arguments.flag("--dry-run");
@@ -114,7 +114,7 @@ public final class KeepCommand implements Command {
     return session.files().buckets().stream()
         .filter(bucket -> bucket.name().equals(name))
         .findFirst()
-        .orElseThrow(() -> Missing.bucket(name, List.of()))
+        .orElseThrow(() -> NotFoundErrors.bucket(name, List.of()))
         .settings()
         .versioning();
   }

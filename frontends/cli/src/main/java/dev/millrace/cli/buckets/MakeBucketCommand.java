@@ -36,7 +36,7 @@ public final class MakeBucketCommand implements Command {
           Bucket bucket = session.files().createBucket(name, policy);
           made.add(bucket);
           if (policy.isEmpty() && bucket.policy().equals(new StoragePolicy.Replicated(1))) {
-            session.remark(
+            session.printNotice(
                 "bucket '"
                     + bucket.name()
                     + "': it keeps one copy of each file because there is only one node: back up any files that you can't afford to lose");

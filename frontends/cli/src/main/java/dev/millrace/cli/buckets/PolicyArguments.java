@@ -48,7 +48,7 @@ public final class PolicyArguments {
         policy instanceof StoragePolicy.Erasure
             ? PolicyAdvice.warning(policy, machines)
             : PolicyAdvice.suggestion(machines);
-    session.remark(
+    session.printNotice(
         "bucket '%s': %s%s"
             .formatted(bucket.name(), describe(policy), more.map(text -> "; " + text).orElse("")));
   }

@@ -7,7 +7,7 @@ import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.show.JsonViews;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.StoragePolicy;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +41,8 @@ public final class PolicyCommand implements Command {
             .filter(bucket -> bucket.name().equals(name))
             .findFirst()
             .orElseThrow(() ->
-                Missing.bucket(name, all.stream().map(other -> other.name().value()).toList()));
+                NotFoundErrors.bucket(
+                    name, all.stream().map(other -> other.name().value()).toList()));
     Bucket bucket =
         policy.isEmpty() && fullWrites.isEmpty()
             ? before
@@ -49,7 +50,7 @@ public final class PolicyCommand implements Command {
                 .cluster()
                 .setPolicy(
                     name, policy.orElse(before.policy()), fullWrites.orElse(before.fullWrites()));
-    session.answer(
+    session.printResult(
         JsonViews.bucket(bucket),
         "%s: %s, full writes %s"
             .formatted(name, bucket.policy(), bucket.fullWrites() ? ALWAYS : IF_POSSIBLE));
@@ -58,7 +59,7 @@ public final class PolicyCommand implements Command {
       PolicyArguments.explain(bucket, session, machines);
     }
     if (!bucket.policy().equals(before.policy())) {
-      session.remark(
+      session.printNotice(
           "bucket '%s': existing files will be converted in the background: see 'millrace health'"
               .formatted(name));
     }

@@ -40,7 +40,7 @@ public final class QuotaCommand implements Command {
             ? QuotaArguments.call(
                 session, QuotaOperations.GET_BUCKET, new RetentionOperations.OfBucket(bucket))
             : QuotaArguments.call(session, QuotaOperations.SET_BUCKET, change);
-    session.answer(
+    session.printResult(
         usage,
         String.join(
             "\n",
@@ -54,7 +54,7 @@ public final class QuotaCommand implements Command {
                 + ByteUnits.format(usage.usedBytes() - usage.currentBytes() - usage.uploadBytes()),
             "unfinished uploads  " + ByteUnits.format(usage.uploadBytes())));
     if (usage.usedShare() > 1) {
-      session.remark(
+      session.printNotice(
           "bucket '%s' is over its quota: existing files are kept, but new uploads will be refused"
               .formatted(bucket));
     }

@@ -35,7 +35,7 @@ public final class WhyCommand implements Command {
     fields.put("reason", why.reason());
     why.lifecycle().ifPresent(it -> fields.put("lifecycle", RecordJson.fields(it)));
     why.lock().ifPresent(it -> fields.put("lock", RecordJson.fields(it)));
-    session.answer(
+    session.printResult(
         fields,
         why.keptUntilMillis().map(end -> "until " + session.time(end)).orElse("no end")
             + (why.requests() > 0 ? " (" + Printable.count(why.requests(), "request") + ")" : "")

@@ -103,7 +103,7 @@ public final class AlertsCommand implements Command {
                       .formatted(outcome.node(), why)));
     }
     if (!session.millrace().remote()) {
-      session.remark(
+      session.printNotice(
           "no node is running, so real alerts won't be sent until you run 'millrace up'");
     }
   }

@@ -29,7 +29,7 @@ public final class BalancersCommand implements Command {
                 Printable.count(status.refusedCommands(), "command"),
                 Printable.count(status.refusedReports(), "report")));
     if (status.primary().isEmpty()) {
-      session.remark("jobs are waiting: there is no primary balancer: see 'millrace health'");
+      session.printNotice("jobs are waiting: there is no primary balancer: see 'millrace health'");
     }
   }
 

@@ -30,7 +30,7 @@ final class ClusterWait {
         return status;
       }
       if (!what.get().equals(told) && clock.nanoTime() - nextNanos >= 0) {
-        session.remark(
+        session.printNotice(
             "waiting for " + what.get() + (told.isEmpty() ? " (Ctrl-C only stops waiting)" : ""));
         told = what.get();
         nextNanos = clock.nanoTime() + TOLD_EVERY.toNanos();

@@ -32,11 +32,12 @@ public final class DrainCommand implements Command {
     NodeId node = session.clusterStatus().named(arguments.word(0)).id();
     session.cluster().drain(node);
     if (arguments.flag("--detach")) {
-      session.answer(Map.of("draining", node.toString()), "node " + node.brief() + " is draining");
+      session.printResult(
+          Map.of("draining", node.toString()), "node " + node.brief() + " is draining");
       return;
     }
     var _ = ClusterWait.until(session, status -> left(status, node));
-    session.answer(
+    session.printResult(
         Map.of("drained", node.toString()),
         "node %s is drained: run 'millrace remove %s' to remove it from the cluster"
             .formatted(node.brief(), node.brief()));

@@ -37,7 +37,7 @@ public final class DutiesCommand implements Command {
                 duty.failures().map(String::valueOf).orElse("-"),
                 duty.lastError().orElse("-")));
     if (!session.json() && !session.millrace().remote()) {
-      session.remark(
+      session.printNotice(
           "no node is running, so most background tasks won't run until you start one with 'millrace up'");
     }
   }

@@ -27,7 +27,7 @@ public final class KeyCommand implements Command {
     var _ = arguments.action();
     boolean inCluster = session.cluster().status().isPresent();
     if (inCluster) {
-      session.remark(
+      session.printNotice(
           "waiting for every master and gateway to receive the new key or be marked as lost");
     }
     Map<String, Object> fields = new LinkedHashMap<>();
@@ -36,26 +36,26 @@ public final class KeyCommand implements Command {
       var done = session.call(AccessOperations.END_CREDENTIALS);
       rotation = new KeyRotation(done.masterKeyNumber(), done.rewrapped());
       fields.put("ended", done.ended());
-      session.remark(
+      session.printNotice(
           "the home has a new token, and all sessions, tokens, access keys, links, invitations and volunteers have been revoked. Passwords, policies, ACLs and backup targets are unchanged: reset the account passwords and review 'millrace access'");
     } else {
       rotation = session.millrace().admin().rotateKey();
       if (session.interactive() || inCluster) {
-        session.remark(
+        session.printNotice(
             "access keys and links stay valid: if a machine was stolen, add --end-credentials to revoke them");
       }
     }
     fields.put("masterKeyNumber", rotation.masterKeyNumber());
     fields.put("rewrapped", rotation.rewrapped());
-    session.answer(
+    session.printResult(
         fields,
         "master key %s is in use now; it wraps %s"
             .formatted(
                 rotation.masterKeyNumber(), Printable.count(rotation.rewrapped(), "data key")));
-    session.remark(
+    session.printNotice(
         "save a new copy of keys/master from the node's home directory: earlier copies of that file can no longer decrypt this store");
     if (inCluster) {
-      session.remark(
+      session.printNotice(
           "the API has a new token, and all join tokens and client keys are revoked: copy the file 'token' from a gateway's home to the machines that only run commands");
     }
   }

@@ -28,7 +28,7 @@ final class LostVersions {
   static void print(Session session) {
     Redundancy ledger = session.millrace().admin().ledger(true).redundancy();
     if (ledger.counting()) {
-      session.remark(
+      session.printNotice(
           "the count is not final, so the list may be incomplete: see 'millrace health'");
     }
     if (ledger.counting() || ledger.lost() > 0) {

@@ -46,10 +46,10 @@ public final class MastersCommand implements Command {
     ClusterStatus before = session.clusterStatus();
     List<NodeId> nodes = words.stream().skip(1).map(name -> before.named(name).id()).toList();
     session.cluster().addMasters(nodes);
-    show(ClusterWait.until(session, status -> missingSeat(status, nodes)), session);
+    show(ClusterWait.until(session, status -> missingVoter(status, nodes)), session);
   }
 
-  private static Optional<String> missingSeat(ClusterStatus status, List<NodeId> nodes) {
+  private static Optional<String> missingVoter(ClusterStatus status, List<NodeId> nodes) {
     for (NodeId node : nodes) {
       if (status.seat(node).isEmpty()) {
         if (status.named(node.toString()).liveness() == Liveness.LOST) {
@@ -68,7 +68,7 @@ public final class MastersCommand implements Command {
     ClusterStatus before = session.clusterStatus();
     NodeId node = before.named(name).id();
     if (before.leads(node) && before.masters().size() > 1) {
-      session.remark("waiting for node " + node.brief() + " to hand over to another master");
+      session.printNotice("waiting for node " + node.brief() + " to hand over to another master");
     }
     session.cluster().removeMaster(node);
     show(
@@ -84,7 +84,7 @@ public final class MastersCommand implements Command {
           "recover makes this stopped node the only master, and discards any changes that only the other masters had: if they are permanently lost, confirm with --only-me");
     }
     long lineage = session.access().recoverMasters(session.home(), session.waiting());
-    session.answer(
+    session.printResult(
         Map.of("lineage", lineage),
         "this node is now the only master: start it with 'millrace up', then check 'millrace health'");
   }
@@ -97,7 +97,7 @@ public final class MastersCommand implements Command {
     }
     long wanted = status.members().stream().filter(member -> member.has(Role.MASTER)).count();
     if (status.masters().size() == 2 && wanted <= 2) {
-      session.remark(
+      session.printNotice(
           "masters: two are less reliable than one, because the cluster stops if either fails: add a third with 'millrace masters add NODE', or remove one with 'millrace masters remove NODE' while both are running");
     }
   }

@@ -20,7 +20,7 @@ public final class MonitorsCommand implements Command {
       return;
     }
     if (monitors.isEmpty()) {
-      session.remark("no monitor has reported: run 'millrace monitor' on each machine");
+      session.printNotice("no monitor has reported: run 'millrace monitor' on each machine");
       return;
     }
     Table table = new Table("MACHINE", "PROCESS", "STATE", ">PID", ">RESTARTS", "NOTE");

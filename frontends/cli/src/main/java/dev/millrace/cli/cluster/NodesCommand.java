@@ -46,7 +46,7 @@ public final class NodesCommand implements Command {
     session.list(
         session.millrace().admin().nodes().stream(),
         node -> {
-          var fields = ClusterJsonViews.alone(node, VersionCommand.version());
+          var fields = ClusterJsonViews.standaloneNode(node, VersionCommand.version());
           fields.put("sandbox_level", level.orElse(null));
           return fields;
         },

@@ -46,10 +46,10 @@ public final class RemoveNodeCommand implements Command {
       awaitVerdict(member, session);
     }
     session.cluster().remove(member.id(), removal);
-    session.answer(
+    session.printResult(
         Map.of("removed", member.id().toString()), "removed node " + member.id().brief());
     if (removal != Removal.DRAINED && member.has(Role.GATEWAY)) {
-      session.remark(
+      session.printNotice(
           "node %s: it still holds the master key: if it was stolen, run 'millrace key rotate --end-credentials'"
               .formatted(member.id().brief()));
     }

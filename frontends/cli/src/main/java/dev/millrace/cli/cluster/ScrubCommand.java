@@ -34,7 +34,7 @@ public final class ScrubCommand implements Command {
     long lost = ledger.map(report -> report.redundancy().lost()).orElse(0L);
     boolean counting = ledger.filter(report -> report.redundancy().counting()).isPresent();
     if (counting) {
-      session.remark("lost versions are still being counted: see 'millrace health'");
+      session.printNotice("lost versions are still being counted: see 'millrace health'");
     }
     List<Problem> problems =
         lost > 0 || counting

@@ -36,7 +36,7 @@ public final class TokenCommand implements Command {
       case "revoke" -> {
         String id = arguments.word(1);
         session.cluster().revokeToken(id);
-        session.answer(Map.of("revoked", id), "revoked token " + Printable.of(id));
+        session.printResult(Map.of("revoked", id), "revoked token " + Printable.of(id));
       }
       default -> create(arguments, session);
     }
@@ -48,7 +48,7 @@ public final class TokenCommand implements Command {
         arguments.duration("--expires", "10min, 1h or 7d").orElse(Duration.ofHours(1));
     Set<Role> roles = Role.parseAll(arguments.value("--roles").orElse(ROLES));
     String token = session.cluster().createToken(roles, uses, lifetime);
-    session.answer(Map.of("token", token), token);
+    session.printResult(Map.of("token", token), token);
     session.hint("the token is shown only once: run 'millrace up --join TOKEN' on the new machine");
   }
 

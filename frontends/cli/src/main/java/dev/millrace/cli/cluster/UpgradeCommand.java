@@ -23,6 +23,6 @@ public final class UpgradeCommand implements Command {
   public void run(Arguments arguments, Session session) {
     var _ = arguments.action();
     int format = session.cluster().finishUpgrade();
-    session.answer(Map.of("format", format), "the cluster writes format " + format);
+    session.printResult(Map.of("format", format), "the cluster writes format " + format);
   }
 }

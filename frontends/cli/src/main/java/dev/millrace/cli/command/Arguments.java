@@ -18,17 +18,17 @@ import org.jspecify.annotations.Nullable;
 /// empty when the option is not given, and throws [UsageException] when its value is wrong.
 public final class Arguments {
   private final CommandLine parsed;
-  private final Actions actions;
+  private final Subcommands subcommands;
   private final Set<String> moreFlags;
   private final Map<String, List<String>> moreValues;
 
   Arguments(
       CommandLine parsed,
-      Actions actions,
+      Subcommands subcommands,
       Set<String> moreFlags,
       Map<String, List<String>> moreValues) {
     this.parsed = parsed;
-    this.actions = actions;
+    this.subcommands = subcommands;
     this.moreFlags = moreFlags;
     this.moreValues = moreValues;
   }
@@ -36,18 +36,18 @@ public final class Arguments {
   /// Returns the typed arguments plus additional options, which can only be looked up by their long
   /// names.
   public Arguments with(Set<String> flags, Map<String, List<String>> values) {
-    return new Arguments(parsed, actions, flags, values);
+    return new Arguments(parsed, subcommands, flags, values);
   }
 
   /// Checks the arguments against the usages of [Syntax#actions], and returns the name of the
   /// chosen action.
   public String action() {
-    return actions.choose(this);
+    return subcommands.choose(this);
   }
 
   /// The typed options of this command that its action does not use.
   public List<String> ignoredOptions() {
-    if (actions.usages().isEmpty()) {
+    if (subcommands.usages().isEmpty()) {
       return List.of();
     }
     List<String> given = new ArrayList<>();
@@ -56,7 +56,7 @@ public final class Arguments {
         given.add("--" + option.getLongOpt());
       }
     }
-    return actions.ignored(this, given);
+    return subcommands.ignored(this, given);
   }
 
   /// Whether an option is given, with or without a value.
@@ -99,23 +99,23 @@ public final class Arguments {
     }
   }
 
-  /// Reads a value with [Values#parse].
+  /// Reads a value with [ValueParser#parse].
   public <T> Optional<T> parse(String option, Function<String, T> parser, String remedy) {
-    return value(option).map(text -> Values.parse(option, text, parser, remedy));
+    return value(option).map(text -> ValueParser.parse(option, text, parser, remedy));
   }
 
   /// Reads a value that must match a regular expression.
   public Optional<String> matching(String option, String pattern, String remedy) {
     Optional<String> text = value(option);
     if (text.isPresent() && !text.get().matches(pattern)) {
-      throw Values.wrong(option, text.get(), remedy);
+      throw ValueParser.invalidValue(option, text.get(), remedy);
     }
     return text;
   }
 
   /// Reads a number from 1 to `most`.
   public Optional<Integer> count(String option, int most) {
-    return value(option).map(text -> Values.count(option, text, most));
+    return value(option).map(text -> ValueParser.count(option, text, most));
   }
 
   /// Reads a whole number, whose range the caller checks.
@@ -140,7 +140,7 @@ public final class Arguments {
     Optional<String> text = value(option);
     Optional<Duration> duration = text.flatMap(Durations::parse);
     if (text.isPresent() && duration.isEmpty()) {
-      throw Values.wrong(option, text.get(), "use a time such as " + examples);
+      throw ValueParser.invalidValue(option, text.get(), "use a time such as " + examples);
     }
     return duration;
   }
@@ -164,17 +164,18 @@ public final class Arguments {
 
   /// Reads one of two words, and returns whether it is `yes`.
   public Optional<Boolean> either(String option, String yes, String no) {
-    return value(option).map(text -> Values.oneOf(option, text, yes, no).equals(yes));
+    return value(option).map(text -> ValueParser.oneOf(option, text, yes, no).equals(yes));
   }
 
   /// Reads the name of a constant, in lower case.
   public <E extends Enum<E>> Optional<E> constant(String option, E[] allowed) {
-    return value(option).map(text -> Values.constant(option, text, allowed));
+    return value(option).map(text -> ValueParser.constant(option, text, allowed));
   }
 
   /// Reads the value of `--version`.
   public Optional<VersionId> version() {
     String remedy = "invalid version ID: copy one from 'millrace versions BUCKET/KEY'";
-    return value("--version").map(text -> Values.parse("version", text, VersionId::parse, remedy));
+    return value("--version")
+        .map(text -> ValueParser.parse("version", text, VersionId::parse, remedy));
   }
 }

@@ -17,7 +17,7 @@ public final class FailureLog extends Exception {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       for (Throwable attached : cause.getSuppressed()) {
         if (attached instanceof FailureLog) {
-          Session.complain(terminal, "last lines of standard error:");
+          Session.printError(terminal, "last lines of standard error:");
           String.valueOf(attached.getMessage())
               .lines()
               .forEach(line -> Session.errorLine(terminal, "  " + line));

@@ -46,7 +46,8 @@ public final class QuotaArguments {
           throw e;
         }
         if (calls == 1) {
-          session.remark("waiting until all files are counted; this happens once after an upgrade");
+          session.printNotice(
+              "waiting until all files are counted; this happens once after an upgrade");
         }
         session.stop().check();
       }

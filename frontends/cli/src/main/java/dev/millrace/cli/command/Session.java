@@ -12,7 +12,7 @@ import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Progress;
 import dev.millrace.cli.show.StandardOutput;
 import dev.millrace.cli.show.Table;
-import dev.millrace.cli.show.TextOnly;
+import dev.millrace.cli.show.TextOnlyOutputStream;
 import dev.millrace.client.Admin;
 import dev.millrace.client.ClusterAdmin;
 import dev.millrace.client.Files;
@@ -181,7 +181,7 @@ public final class Session implements AutoCloseable {
   public Millrace millrace() {
     if (millrace == null) {
       if (variable("MILLRACE_URL").isPresent() && !access.leadsToCluster(home())) {
-        remark(
+        printNotice(
             "the command line ignores MILLRACE_URL, and is using the local store in %s: to use that server, run 'millrace login URL'"
                 .formatted(home()));
       }
@@ -226,7 +226,7 @@ public final class Session implements AutoCloseable {
   /// The options for waiting when another command has the home open.
   public NodeAccess.LockTimeout waiting() {
     Duration limit = arguments.duration("--wait", "30s, 5min or 0").orElse(WAIT);
-    return new NodeAccess.LockTimeout(limit, this::remark, stop);
+    return new NodeAccess.LockTimeout(limit, this::printNotice, stop);
   }
 
   /// A progress bar. It is shown on a terminal, or when --progress asks for it.
@@ -261,7 +261,9 @@ public final class Session implements AutoCloseable {
   ///
   /// @param name the name of the data, for error messages
   public OutputStream outForText(String name) {
-    return terminal.context().outIsTerminal().getAsBoolean() ? new TextOnly(out, name) : out;
+    return terminal.context().outIsTerminal().getAsBoolean()
+        ? new TextOnlyOutputStream(out, name)
+        : out;
   }
 
   /// Prints a line on standard output.
@@ -318,16 +320,16 @@ public final class Session implements AutoCloseable {
   }
 
   /// Writes a record as JSON, or a line of text, depending on --json.
-  public void answer(Record json, String text) {
-    answer(json() ? RecordJson.fields(json) : Map.of(), text);
+  public void printResult(Record json, String text) {
+    printResult(json() ? RecordJson.fields(json) : Map.of(), text);
   }
 
   /// Writes a JSON object or a line of text, depending on --json.
-  public void answer(Map<String, ? extends @Nullable Object> json, String text) {
+  public void printResult(Map<String, ? extends @Nullable Object> json, String text) {
     if (json()) {
       JsonOut.object(out, json);
     } else {
-      out.line(named(text));
+      out.line(addMachineNames(text));
     }
   }
 
@@ -335,7 +337,7 @@ public final class Session implements AutoCloseable {
   /// status is 1.
   public void report(MillraceException error) {
     status = ExitStatus.FAILED;
-    complain(terminal, named(String.valueOf(error.getMessage())));
+    printError(terminal, addMachineNames(String.valueOf(error.getMessage())));
   }
 
   public void report(ErrorCode code, String message) {
@@ -343,7 +345,7 @@ public final class Session implements AutoCloseable {
   }
 
   /// Adds the machine name to each node mentioned in the text, using the names cached in the home.
-  public String named(String text) {
+  public String addMachineNames(String text) {
     if (!text.contains("node ") && !text.contains("master ") && !text.contains("worker ")) {
       return text;
     }
@@ -394,28 +396,28 @@ public final class Session implements AutoCloseable {
   }
 
   /// Prints a message that is not a failure on standard error.
-  public void remark(String text) {
-    complain(terminal, named(text));
+  public void printNotice(String text) {
+    printError(terminal, addMachineNames(text));
   }
 
   /// Prints a remark that only a person at a terminal needs.
   public void hint(String text) {
     if (interactive()) {
-      remark(text);
+      printNotice(text);
     }
   }
 
   /// Prints a remark on a new line, while a progress bar is shown.
-  public void interject(String text) {
+  public void printAboveProgress(String text) {
     print(terminal, "\n", text);
   }
 
   /// Warns if a new version was stored with too few copies. Each reason is printed once, however
   /// many files it affects.
-  public void announce(ObjectInfo version) {
+  public void warnIfUnderReplicated(ObjectInfo version) {
     Optional<Shortfall> shortfall = version.shortfall();
     if (shortfall.isPresent() && announced.add(shortfall.get())) {
-      remark("stored with " + shortfall.get());
+      printNotice("stored with " + shortfall.get());
     }
   }
 
@@ -427,7 +429,7 @@ public final class Session implements AutoCloseable {
     status = value;
   }
 
-  public static void complain(Terminal terminal, String text) {
+  public static void printError(Terminal terminal, String text) {
     print(terminal, "", text);
   }
 

@@ -134,7 +134,7 @@ public final class Syntax {
 
   /// Lists the declared actions with their arguments, for the text of [#words].
   public String usages() {
-    return new Actions(name, usages).describe();
+    return new Subcommands(name, usages).describe();
   }
 
   /// Treats everything after the first positional argument as positional too, even if it looks like
@@ -220,7 +220,7 @@ public final class Syntax {
     }
     checkOnce(parsed.getOptions());
     checkText(parsed.getOptions());
-    Arguments arguments = new Arguments(parsed, new Actions(name, usages), Set.of(), Map.of());
+    Arguments arguments = new Arguments(parsed, new Subcommands(name, usages), Set.of(), Map.of());
     List<String> words = arguments.words();
     // The parser takes an unknown option before the first argument for an argument, so reject it
     // here.
@@ -314,7 +314,7 @@ public final class Syntax {
       throw new UsageException("too few arguments: expected " + wordsLabel);
     }
     if (words.size() > mostWords) {
-      throw Values.wrong("unexpected argument", words.get(mostWords), "remove it");
+      throw ValueParser.invalidValue("unexpected argument", words.get(mostWords), "remove it");
     }
   }
 

@@ -25,7 +25,8 @@ public final class Timestamps {
       var _ = moment.toEpochMilli();
       return moment;
     } catch (DateTimeException | ArithmeticException e) {
-      throw Values.wrong("time", text, "invalid time: use the format 2026-11-21T08:30:00");
+      throw ValueParser.invalidValue(
+          "time", text, "invalid time: use the format 2026-11-21T08:30:00");
     }
   }
 }

@@ -5,7 +5,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
-import dev.millrace.cli.command.Values;
+import dev.millrace.cli.command.ValueParser;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.Operation.None;
@@ -25,7 +25,7 @@ public final class EnvironmentNames {
   /// other name is looked up in the caller's own folder.
   static ObjectRef of(String word, Session session) {
     if (word.startsWith(ImageReference.SCHEME)) {
-      throw Values.wrong(
+      throw ValueParser.invalidValue(
           "environment",
           word,
           "it is an image reference, not a name: store the image with 'millrace environments add NAME %s', and then use NAME"
@@ -34,12 +34,13 @@ public final class EnvironmentNames {
     if (word.contains("/")) {
       ObjectName name = ObjectName.parse(word);
       if (name.folder()) {
-        throw Values.wrong("environment", word, "it is a folder: use NAME or BUCKET/KEY");
+        throw ValueParser.invalidValue(
+            "environment", word, "it is a folder: use NAME or BUCKET/KEY");
       }
       return name.ref(Optional.empty());
     }
     if (!word.matches("\\w[\\w.+-]{0,127}")) {
-      throw Values.wrong(
+      throw ValueParser.invalidValue(
           "environment",
           word,
           "invalid name: use letters, digits and . _ + -, or write BUCKET/KEY");

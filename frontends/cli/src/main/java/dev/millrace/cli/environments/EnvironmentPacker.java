@@ -82,7 +82,7 @@ final class EnvironmentPacker {
     }
     check.finish();
     if (!leaving.isEmpty()) {
-      session.remark(
+      session.printNotice(
           "links that point outside the environment won't work on the workers: "
               + EachNames.listed(leaving));
     }

@@ -89,7 +89,7 @@ public final class EnvironmentsCommand implements Command {
     Map<String, @Nullable Object> fields = JsonViews.version(stored);
     fields.put("changed", changed);
     fields.put("image", ImageInfo.in(stored.metadata()).map(JsonViews::image).orElse(null));
-    session.answer(
+    session.printResult(
         fields,
         "environment %1$s is %2$s, %3$s: use it with 'millrace run --environment %1$s'"
             .formatted(
@@ -199,7 +199,7 @@ public final class EnvironmentsCommand implements Command {
     } else {
       var _ = files.delete(name.bucket(), name.key());
     }
-    session.answer(
+    session.printResult(
         Map.of("bucket", name.bucket().value(), "key", name.key().value()),
         "environment " + Printable.of(word) + " is removed");
   }

@@ -189,7 +189,7 @@ public final class StoredImages {
     String word = nameFor(reference);
     ObjectRef name = EnvironmentNames.of(word, session);
     Optional<ObjectInfo> before = EnvironmentNames.current(word, name, session);
-    session.remark("pulling %s into the environment %s".formatted(reference, word));
+    session.printNotice("pulling %s into the environment %s".formatted(reference, word));
     try (var upload = new EnvironmentUpload(session)) {
       ImageInfo image =
           new ImageImport(session, Optional.empty())

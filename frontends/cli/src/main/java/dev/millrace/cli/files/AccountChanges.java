@@ -3,7 +3,7 @@ package dev.millrace.cli.files;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
-import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectedObjects;
 import dev.millrace.cli.command.Session;
 import dev.millrace.client.Files;
 import dev.millrace.client.operation.AuditOperations;
@@ -66,7 +66,7 @@ final class AccountChanges {
   private record Version(ObjectKey key, VersionId id) {}
 
   private final Files files;
-  private final Selected selected;
+  private final SelectedObjects selected;
   private final String user;
   private final long sinceMillis;
   private final Map<VersionId, String> writers = new HashMap<>();
@@ -93,7 +93,7 @@ final class AccountChanges {
   private boolean userActed;
 
   private AccountChanges(
-      Files files, Selected selected, String user, Instant since, boolean everywhere) {
+      Files files, SelectedObjects selected, String user, Instant since, boolean everywhere) {
     this.everywhere = everywhere;
     this.files = files;
     this.selected = selected;
@@ -108,7 +108,7 @@ final class AccountChanges {
   /// @throws MillraceException NO_SUCH_RECORD if the log has no entries for the account since that
   ///   time
   static AccountChanges read(
-      Session session, Selected selected, String user, Instant since, boolean everywhere) {
+      Session session, SelectedObjects selected, String user, Instant since, boolean everywhere) {
     var changes = new AccountChanges(session.files(), selected, user, since, everywhere);
     long from = since.minus(CLOCK_MARGIN).toEpochMilli();
     var request =

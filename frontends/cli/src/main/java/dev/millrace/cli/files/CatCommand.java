@@ -4,7 +4,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ObjectName;
-import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectedObjects;
 import dev.millrace.cli.command.SelectionOptions;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
@@ -49,7 +49,7 @@ public final class CatCommand implements Command {
     Files files = session.files();
     SelectionOptions options =
         new SelectionOptions(Reach.OBJECT, SelectionOptions.filter(arguments));
-    Selected selected = Selected.of(files, name, options, false);
+    SelectedObjects selected = SelectedObjects.of(files, name, options, false);
     if (selected.selection().single() && !options.filtered()) {
       ObjectRef ref = name.ref(Optional.empty());
       write(

@@ -3,7 +3,7 @@ package dev.millrace.cli.files;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ObjectName;
-import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectedObjects;
 import dev.millrace.cli.command.SelectionOptions;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
@@ -72,8 +72,10 @@ public final class CopyCommand implements Command {
     ObjectName first = sources.getFirst();
     Files files = session.files();
     if (sources.size() == 1) {
-      Selected selected =
-          ofVersion ? Selected.literal(first, options) : Selected.of(files, first, options, false);
+      SelectedObjects selected =
+          ofVersion
+              ? SelectedObjects.literal(first, options)
+              : SelectedObjects.of(files, first, options, false);
       if (selected.selection().single()) {
         options.refuseFilter();
         single(first, selected, target, arguments.version(), session);
@@ -83,9 +85,9 @@ public final class CopyCommand implements Command {
     // Check the target bucket first, so that a missing bucket fails once instead of once per
     // source.
     var _ = files.list(new ListRequest(target.bucket(), "", "", false, Optional.empty(), 1));
-    try (Copies copies = new Copies(session, move)) {
-      session.each(sources, source -> copies.all(source, options, target, sources.size() > 1));
-      copies.summarise();
+    try (ReferenceCopier copier = new ReferenceCopier(session, move)) {
+      session.each(sources, source -> copier.all(source, options, target, sources.size() > 1));
+      copier.summarise();
     }
   }
 
@@ -116,7 +118,7 @@ public final class CopyCommand implements Command {
 
   private void single(
       ObjectName source,
-      Selected selected,
+      SelectedObjects selected,
       ObjectName target,
       Optional<VersionId> version,
       Session session) {
@@ -131,14 +133,14 @@ public final class CopyCommand implements Command {
     if (move) {
       // Pin the current version, so that the move never removes a newer one.
       ObjectRef seen = GetCommand.find(files, selected, () -> files.stat(ref)).ref();
-      var uses = new AffectedUses(session, source, false);
-      made = Copies.move(files, seen, place.ref(Optional.empty()));
-      uses.movedTo(selected.selection(), target);
+      var affected = new AffectedLinksAndAnalyses(session, source, false);
+      made = ReferenceCopier.move(files, seen, place.ref(Optional.empty()));
+      affected.movedTo(selected.selection(), target);
     } else {
       made = GetCommand.find(files, selected, () -> files.copy(ref, place.bucket(), place.key()));
     }
-    session.announce(made);
-    session.answer(
+    session.warnIfUnderReplicated(made);
+    session.printResult(
         JsonViews.version(made), (move ? "moved " : "copied ") + source + " to " + place);
   }
 }

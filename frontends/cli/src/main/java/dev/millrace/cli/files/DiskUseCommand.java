@@ -7,7 +7,7 @@ import dev.millrace.cli.buckets.PolicyArguments;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ObjectName;
-import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectedObjects;
 import dev.millrace.cli.command.SelectionOptions;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
@@ -71,7 +71,7 @@ public final class DiskUseCommand implements Command {
               sums.add(
                   files,
                   name,
-                  Selected.of(files, name, options, arguments.flag("--versions")),
+                  SelectedObjects.of(files, name, options, arguments.flag("--versions")),
                   name.path().isEmpty() && !options.filtered() && !arguments.flag("--versions")));
       if (all && !options.filtered()) {
         addJobFiles(session, sums, options);
@@ -82,7 +82,7 @@ public final class DiskUseCommand implements Command {
       PolicyArguments.striped(session).stream()
           .filter(bucket -> names.stream().anyMatch(name -> name.bucket().equals(bucket.name())))
           .forEach(bucket ->
-              session.remark(
+              session.printNotice(
                   "bucket '%s': on the disks, %s"
                       .formatted(bucket.name(), PolicyArguments.describe(bucket.policy()))));
     }
@@ -98,7 +98,7 @@ public final class DiskUseCommand implements Command {
     }
     for (BucketUsage usage : usages) {
       if (usage.uploadBytes() > 0 && names.contains(new ObjectName(usage.bucket(), ""))) {
-        session.remark(
+        session.printNotice(
             "bucket '%s': unfinished uploads take another %s, which counts towards quotas: finish or cancel them (docs/quotas.md)"
                 .formatted(usage.bucket(), ByteUnits.format(usage.uploadBytes())));
       }
@@ -112,7 +112,7 @@ public final class DiskUseCommand implements Command {
     boolean any = false;
     for (BucketName bucket : List.of(BucketName.INPUTS, BucketName.PROGRAMS, BucketName.RESULTS)) {
       var name = new ObjectName(bucket, "");
-      Selected selected = Selected.of(files, name, options, true);
+      SelectedObjects selected = SelectedObjects.of(files, name, options, true);
       try {
         if (selected.list(files).hasNext()) {
           sums.add(files, name, selected, false);
@@ -120,14 +120,14 @@ public final class DiskUseCommand implements Command {
         }
       } catch (MillraceException e) {
         if (e.code() == ErrorCode.TOO_LARGE) {
-          session.remark(String.valueOf(e.getMessage()));
+          session.printNotice(String.valueOf(e.getMessage()));
         } else if (e.code() != ErrorCode.NO_SUCH_BUCKET) { // Hidden from restricted tokens.
           throw e;
         }
       }
     }
     if (any && !session.json()) {
-      session.remark(
+      session.printNotice(
           "data kept for jobs expires automatically: list .inputs and .programs with 'millrace inputs', and the results with 'millrace rm -r --versions --dry-run .results/'");
     }
   }
@@ -157,7 +157,7 @@ public final class DiskUseCommand implements Command {
     }
 
     /// @param whole whether all current files of a bucket are selected
-    void add(Files files, ObjectName name, Selected selected, boolean whole) {
+    void add(Files files, ObjectName name, SelectedObjects selected, boolean whole) {
       KeySelection selection = selected.selection();
       Iterator<Listed> listing = selected.list(files);
       if (!listing.hasNext() && !name.path().isEmpty()) {

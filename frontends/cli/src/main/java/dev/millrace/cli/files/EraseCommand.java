@@ -109,7 +109,7 @@ public final class EraseCommand implements Command {
   private static void confirm(Session session) {
     try {
       session.out().flush();
-      session.remark("this can't be undone: type yes to destroy it");
+      session.printNotice("this can't be undone: type yes to destroy it");
       if (!"yes"
           .equals(
               new BufferedReader(new InputStreamReader(session.terminal().in(), UTF_8))

@@ -126,7 +126,7 @@ public final class FindCommand implements Command {
 
   private static String newest(String target, Session session) {
     SnapshotList list = session.call(BackupOperations.SNAPSHOTS, new OfTarget(target));
-    list.failures().forEach(session::remark);
+    list.failures().forEach(session::printNotice);
     return list.snapshots().reversed().stream()
         .findFirst()
         .orElseThrow(() ->

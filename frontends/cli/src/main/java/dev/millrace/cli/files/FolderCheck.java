@@ -73,7 +73,7 @@ final class FolderCheck {
       }
     }
     long total = matching + missing.size() + different.size() + unreadable;
-    session.answer(
+    session.printResult(
         new Result(matching, missing, different, unreadable, obsolete),
         "%d of %s stored with the same content"
             .formatted(matching, Printable.count(total, "file")));
@@ -97,7 +97,7 @@ final class FolderCheck {
   /// a crashed run, and is still needed.
   private void checkJournal(FolderDiff.Step.Pair pair, Path root) {
     Listed stored = pair.stored().orElseThrow();
-    Optional<String> name = FileRoles.databaseOf(pair.path());
+    Optional<String> name = SpecialFileNames.databaseOf(pair.path());
     if (name.isEmpty()
         || stored.sizeBytes() == 0
         || pair.path().endsWith("-shm")
@@ -123,7 +123,7 @@ final class FolderCheck {
       return;
     }
     Listed stored = pair.stored().get();
-    if (!LocalCopy.sameSizeAndKind(file, stored)) {
+    if (!LocalFileComparison.sameSizeAndKind(file, stored)) {
       note(different, "different  ", pair.path());
       return;
     }
@@ -165,7 +165,7 @@ final class FolderCheck {
 
   private void skipped(Path path, String why) {
     if (!why.equals(LocalTree.EMPTY_FOLDER)) {
-      session.remark(PathNames.shown(path) + ": " + why + ": skipped");
+      session.printNotice(PathNames.shown(path) + ": " + why + ": skipped");
     }
   }
 }

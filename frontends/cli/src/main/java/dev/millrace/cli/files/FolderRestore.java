@@ -6,13 +6,13 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Parallel;
-import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectedObjects;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.files.RestoreStep.CopyBack;
 import dev.millrace.cli.files.RestoreStep.Leave;
+import dev.millrace.cli.files.RestoreStep.Message;
 import dev.millrace.cli.files.RestoreStep.Remove;
 import dev.millrace.cli.files.RestoreStep.Restore;
-import dev.millrace.cli.files.RestoreStep.Say;
 import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.JsonViews;
 import dev.millrace.cli.show.Printable;
@@ -62,7 +62,7 @@ final class FolderRestore {
 
   private final Session session;
   private final Files files;
-  private final Selected selected;
+  private final SelectedObjects selected;
   private final RestorePlanner planner;
   private final boolean delete;
   private final boolean dryRun;
@@ -78,7 +78,7 @@ final class FolderRestore {
 
   /// @param delete whether objects that did not exist at that time are removed
   /// @throws MillraceException UNSUPPORTED in a bucket without versions
-  FolderRestore(Session session, Selected selected, boolean delete, boolean dryRun) {
+  FolderRestore(Session session, SelectedObjects selected, boolean delete, boolean dryRun) {
     this.session = session;
     this.files = session.files();
     this.selected = selected;
@@ -143,7 +143,7 @@ final class FolderRestore {
                     new HistoryOperations.OfMoves(
                         selected.bucket(), selected.selection().prefix(), millis, arrivals, last);
                 List<ObjectKey> page =
-                    ask(HistoryOperations.MOVED_KEYS, request)
+                    callIfSupported(HistoryOperations.MOVED_KEYS, request)
                         .map(HistoryOperations.MovedKeys::keys)
                         .orElse(List.of());
                 return new Page<>(page, page.isEmpty());
@@ -155,7 +155,7 @@ final class FolderRestore {
   }
 
   /// Calls a history operation, or returns empty if the node's release doesn't support it.
-  private <Q extends Record, A extends Record> Optional<A> ask(
+  private <Q extends Record, A extends Record> Optional<A> callIfSupported(
       Operation<Q, A> operation, Q request) {
     try {
       return oldNode ? Optional.empty() : Optional.of(session.call(operation, request));
@@ -165,7 +165,7 @@ final class FolderRestore {
         throw e;
       }
       oldNode = true;
-      session.remark(
+      session.printNotice(
           "this node can't tell which versions have moved or expired: check the result, or upgrade the node");
       return Optional.empty();
     }
@@ -219,14 +219,15 @@ final class FolderRestore {
 
   private List<Listed> history(ObjectKey key) {
     var exactly = KeySelection.literal(key.value(), KeySelection.Reach.OBJECT, KeyFilter.ALL);
-    var versions = new Selected(selected.bucket(), exactly, true);
+    var versions = new SelectedObjects(selected.bucket(), exactly, true);
     return versions.list(files).stream().takeWhile(it -> it.key().equals(key)).toList();
   }
 
   private Map<ObjectKey, Past> pasts(List<ObjectKey> keys, long millis) {
     Map<ObjectKey, Past> pasts = new LinkedHashMap<>();
     if (!keys.isEmpty()) {
-      ask(HistoryOperations.PAST, new HistoryOperations.OfPast(selected.bucket(), keys, millis))
+      callIfSupported(
+              HistoryOperations.PAST, new HistoryOperations.OfPast(selected.bucket(), keys, millis))
           .ifPresent(answer ->
               keys.forEach(
                   key -> pasts.put(key, answer.byKey().getOrDefault(key.value(), Past.NONE))));
@@ -257,11 +258,12 @@ final class FolderRestore {
                           new Write(it.version().key(), Optional.of(selected.ref(it.version()))));
                   case CopyBack it -> Stream.of(new Write(it.key(), Optional.of(it.version())));
                   case Remove it -> Stream.of(new Write(it.current().key(), Optional.empty()));
-                  case Leave _, Say _ -> Stream.empty();
+                  case Leave _, Message _ -> Stream.empty();
                 })
             .toList();
     if (!writes.isEmpty()) {
-      ask(HistoryOperations.FORECAST, new HistoryOperations.Writes(selected.bucket(), writes))
+      callIfSupported(
+              HistoryOperations.FORECAST, new HistoryOperations.Writes(selected.bucket(), writes))
           .ifPresent(
               answer -> answer.entries().forEach(it -> plan.add(it.consequence(), it.name())));
     }
@@ -273,8 +275,8 @@ final class FolderRestore {
       case CopyBack it -> start(parallel, it.key(), () -> copyBack(it));
       case Remove it -> start(parallel, it.current().key(), () -> remove(it.current()));
       case Leave _ -> newer++;
-      case Say it when it.fails() -> fail(Printable.of(name(it.key()) + ": " + it.text()));
-      case Say it -> session.remark(Printable.of(name(it.key()) + ": " + it.text()));
+      case Message it when it.fails() -> fail(Printable.of(name(it.key()) + ": " + it.text()));
+      case Message it -> session.printNotice(Printable.of(name(it.key()) + ": " + it.text()));
     }
   }
 
@@ -330,10 +332,10 @@ final class FolderRestore {
 
   private void write(ObjectRef version, boolean replaces, Supplier<ObjectInfo> change) {
     if (dryRun) {
-      would("restore", version);
+      reportDryRun("restore", version);
     } else {
       ObjectInfo made = change.get();
-      session.announce(made);
+      session.warnIfUnderReplicated(made);
       print(JsonViews.version(made));
     }
     plan.add(replaces ? Consequence.REPLACED : Consequence.ADDED, name(version.key()));
@@ -341,7 +343,7 @@ final class FolderRestore {
 
   private void remove(Listed current) {
     if (dryRun) {
-      would("remove", selected.ref(current));
+      reportDryRun("remove", selected.ref(current));
     } else {
       print(
           JsonViews.version(
@@ -350,7 +352,7 @@ final class FolderRestore {
     plan.add(Consequence.REMOVED, name(current.key()));
   }
 
-  private void would(String action, ObjectRef version) {
+  private void reportDryRun(String action, ObjectRef version) {
     if (json == null) {
       ObjectName name = new ObjectName(selected.bucket(), version.key().value());
       session.line(
@@ -371,7 +373,7 @@ final class FolderRestore {
 
   private void summarise() {
     ChangePlan done = plan.build();
-    done.warnings().forEach(item -> session.remark(item.text()));
+    done.warnings().forEach(item -> session.printNotice(item.text()));
     if (!session.json()) {
       String restores =
           (dryRun ? "would restore " : "restored ")
@@ -381,7 +383,7 @@ final class FolderRestore {
       session.line(restores + (delete ? removals : ""));
     }
     if (newer > 0) {
-      session.remark(
+      session.printNotice(
           "kept %s with no version from that time: if any of them did exist then, %s; add --delete to remove them while keeping their version history"
               .formatted(Printable.count(newer, "object"), FROM_BACKUP));
     }

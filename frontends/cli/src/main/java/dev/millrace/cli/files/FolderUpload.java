@@ -65,9 +65,10 @@ final class FolderUpload {
       while (sides.hasNext()) {
         switch (sides.next()) {
           case FolderDiff.Step.Skipped skipped ->
-              session.remark(PathNames.shown(skipped.path()) + ": " + skipped.why() + ": skipped");
+              session.printNotice(
+                  PathNames.shown(skipped.path()) + ": " + skipped.why() + ": skipped");
           case FolderDiff.Step.Reserved(Path path, String why) ->
-              session.remark(PathNames.shown(path) + ": " + why + ": skipped");
+              session.printNotice(PathNames.shown(path) + ": " + why + ": skipped");
           case FolderDiff.Step.Failed failed -> {
             any = true;
             report.failed(failed.error());
@@ -107,8 +108,8 @@ final class FolderUpload {
 
   private void transfer(LocalFile file, BucketName bucket, ObjectKey key, Optional<Listed> stored) {
     Optional<Listed> same =
-        stored.filter(
-            listed -> LocalCopy.sameBytes(file, listed, settings.byTime(), session.stop()));
+        stored.filter(listed ->
+            LocalFileComparison.sameBytes(file, listed, settings.byTime(), session.stop()));
     if (same.isPresent() && hasAttributes(same.get(), file)) {
       report.unchanged(file, bucket, key);
     } else if (settings.dryRun()) {

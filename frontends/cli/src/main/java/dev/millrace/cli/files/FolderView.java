@@ -1,7 +1,7 @@
 package dev.millrace.cli.files;
 
 import dev.millrace.base.Limits;
-import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectedObjects;
 import dev.millrace.cli.command.StoredListing;
 import dev.millrace.cli.command.StoredListing.Item;
 import dev.millrace.cli.command.UsageException;
@@ -27,7 +27,7 @@ final class FolderView extends LookaheadIterator<Item> {
   private final Deque<Iterator<Item>> parts;
   private String lastName = "";
 
-  private FolderView(Selected selected, List<Iterator<Item>> parts) {
+  private FolderView(SelectedObjects selected, List<Iterator<Item>> parts) {
     this.selection = selected.selection();
     this.allVersions = selected.allVersions();
     this.parts = new ArrayDeque<>(parts);
@@ -35,7 +35,7 @@ final class FolderView extends LookaheadIterator<Item> {
 
   /// @param selected a selection with [Reach#TREE]
   /// @param delimiter the text that ends a folder name
-  static FolderView of(Files files, Selected selected, String delimiter) {
+  static FolderView of(Files files, SelectedObjects selected, String delimiter) {
     KeySelection selection = selected.selection();
     if (selection.wildcards()) {
       if (!delimiter.equals("/")) {
@@ -51,8 +51,8 @@ final class FolderView extends LookaheadIterator<Item> {
     if (selection.under()) {
       return new FolderView(selected, List.of(level(files, selected, selection.name(), delimiter)));
     }
-    Selected object =
-        new Selected(
+    SelectedObjects object =
+        new SelectedObjects(
             selected.bucket(),
             KeySelection.literal(selection.name(), Reach.OBJECT, selection.filter()),
             selected.allVersions());
@@ -64,7 +64,7 @@ final class FolderView extends LookaheadIterator<Item> {
   }
 
   private static Iterator<Item> level(
-      Files files, Selected selected, String prefix, String delimiter) {
+      Files files, SelectedObjects selected, String prefix, String delimiter) {
     return new StoredListing(
         files,
         new ListRequest(

@@ -160,7 +160,7 @@ final class FolderWatch {
   /// Runs until it is interrupted. A wrong folder, bucket or login is an error only at the start.
   void run() {
     checkArguments();
-    session.remark(
+    session.printNotice(
         "watching %s: files are uploaded to %s when they stop changing; press Ctrl-C to stop"
             .formatted(PathNames.shown(options.source()), options.target()));
     while (true) {
@@ -354,7 +354,7 @@ final class FolderWatch {
     if (!files.isWaitingMarker(path)) {
       return true;
     }
-    String folder = FileRoles.folder(path);
+    String folder = SpecialFileNames.folder(path);
     Optional<String> blocker =
         files
             .blocker(path)
@@ -410,7 +410,7 @@ final class FolderWatch {
 
   private void skip(Path path, String why) {
     if (!why.equals(LocalTree.EMPTY_FOLDER) && skipped.get(path).isEmpty()) {
-      session.remark(PathNames.shown(path) + ": " + why + ": skipped");
+      session.printNotice(PathNames.shown(path) + ": " + why + ": skipped");
       skipped.put(path, why);
     }
   }
@@ -421,7 +421,7 @@ final class FolderWatch {
 
   private void warn(String problem) {
     if (problems.add(problem) && !earlierProblems.contains(problem)) {
-      session.remark(problem);
+      session.printNotice(problem);
     }
   }
 }

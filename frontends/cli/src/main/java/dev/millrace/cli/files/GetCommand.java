@@ -8,7 +8,7 @@ import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Parallel;
-import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectedObjects;
 import dev.millrace.cli.command.SelectionOptions;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
@@ -71,7 +71,7 @@ public final class GetCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {
     GetLink link = new GetLink(arguments, session);
-    if (link.given()) {
+    if (link.hasUrl()) {
       link.run();
       return;
     }
@@ -86,10 +86,10 @@ public final class GetCommand implements Command {
     ByteRange range = arguments.value("--range").map(Ranges::parse).orElse(ByteRange.whole());
     SelectionOptions options = SelectionOptions.of(arguments);
     Files files = session.files();
-    Selected selected =
+    SelectedObjects selected =
         version.isPresent()
-            ? Selected.literal(name, options)
-            : Selected.of(files, name, options, false);
+            ? SelectedObjects.literal(name, options)
+            : SelectedObjects.of(files, name, options, false);
     if (selected.selection().single()) {
       options.refuseFilter();
       ObjectRef ref = name.ref(version);
@@ -123,19 +123,19 @@ public final class GetCommand implements Command {
 
   private static void showStats(OpenObject object, Session session) {
     if (object.stats().isEmpty()) {
-      session.remark("downloaded through the gateway: per-node statistics are not available");
+      session.printNotice("downloaded through the gateway: per-node statistics are not available");
       return;
     }
     ReadStats stats = object.stats().get();
     new TreeMap<>(stats.bytesByNode())
         .forEach((node, bytes) ->
-            session.remark(ByteUnits.format(bytes) + " from node " + node.brief()));
-    session.remark("hedges: " + stats.hedges() + ", copies replaced: " + stats.replaced());
+            session.printNotice(ByteUnits.format(bytes) + " from node " + node.brief()));
+    session.printNotice("hedges: " + stats.hedges() + ", copies replaced: " + stats.replaced());
   }
 
   /// Returns the result of `look`. If the key is missing but a folder has that name, the error says
   /// so.
-  static <T> T find(Files files, Selected selected, Supplier<T> look) {
+  static <T> T find(Files files, SelectedObjects selected, Supplier<T> look) {
     try {
       return look.get();
     } catch (MillraceException e) {
@@ -147,7 +147,7 @@ public final class GetCommand implements Command {
   }
 
   private static void one(
-      Selected selected,
+      SelectedObjects selected,
       OpenObject object,
       ByteRange range,
       Optional<String> output,
@@ -247,7 +247,7 @@ public final class GetCommand implements Command {
       session.each(
           names,
           name -> {
-            Selected selected = Selected.of(files, name, options, false);
+            SelectedObjects selected = SelectedObjects.of(files, name, options, false);
             if (!selected.selection().single()) {
               // This source may write to an earlier subfolder, whose files must exist for
               // collisions to be detected.
@@ -281,7 +281,7 @@ public final class GetCommand implements Command {
     return new PathArguments(target).namesFolder(typed) || java.nio.file.Files.isDirectory(target);
   }
 
-  private static void many(Selected selected, Optional<String> output, Session session) {
+  private static void many(SelectedObjects selected, Optional<String> output, Session session) {
     if (output.isEmpty() || output.get().equals(STANDARD_OUTPUT)) {
       throw new UsageException(
           "'"

@@ -70,7 +70,7 @@ final class GetLink {
 
   /// Returns whether the arguments contain a URL, and rejects the options that don't apply in that
   /// case.
-  boolean given() {
+  boolean hasUrl() {
     boolean link =
         arguments.words().stream()
             .anyMatch(word -> word.startsWith("http://") || word.startsWith("https://"));
@@ -194,7 +194,7 @@ final class GetLink {
     try (ResumableFile file = ResumableFile.open(target, plan.etag(), plan.sizeBytes())) {
       long from = file.keptBytes();
       if (from > 0) {
-        session.remark("resuming after " + ByteUnits.format(from));
+        session.printNotice("resuming after " + ByteUnits.format(from));
       }
       RemoteLink.Sources sources =
           copy(
@@ -227,14 +227,14 @@ final class GetLink {
     sources
         .bytesByNode()
         .forEach((node, bytes) ->
-            session.remark(
+            session.printNotice(
                 ByteUnits.format(bytes)
                     + " from node "
                     + node.brief()
                     + (plan.cachedBytes().containsKey(node) ? ", which caches parts" : "")));
-    session.remark(ByteUnits.format(sources.gatewayBytes()) + " through the gateway");
+    session.printNotice(ByteUnits.format(sources.gatewayBytes()) + " through the gateway");
     if (!plan.chunks().isEmpty()) {
-      session.remark("earlier requests: " + plan.requests());
+      session.printNotice("earlier requests: " + plan.requests());
     }
   }
 }

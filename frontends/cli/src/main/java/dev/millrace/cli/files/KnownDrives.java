@@ -29,7 +29,7 @@ final class KnownDrives {
   }
 
   /// Notes the drive of a folder that contains a file.
-  void see(Path folder) {
+  void recordDrive(Path folder) {
     String drive = drives.of(folder);
     if (drive.startsWith("/") && !drive.equals("/")) {
       seen.add(drive);
@@ -82,7 +82,7 @@ final class KnownDrives {
                 .collect(Collectors.joining()));
       }
     } catch (IOException | MillraceException _) {
-      session.remark(
+      session.printNotice(
           PathNames.shown(file)
               + ": the list of drives can't be updated, so --delete may not notice a disconnected drive: make the home writable");
     }

@@ -4,7 +4,7 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ObjectName;
-import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectedObjects;
 import dev.millrace.cli.command.SelectionOptions;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.StoredListing.Item;
@@ -56,7 +56,7 @@ public final class ListCommand implements Command {
     }
     boolean versions = arguments.flag("--versions");
     ObjectName name = ObjectName.parse(arguments.word(0));
-    Selected selected = Selected.of(files, name, options.with(Reach.TREE), versions);
+    SelectedObjects selected = SelectedObjects.of(files, name, options.with(Reach.TREE), versions);
     Iterator<Item> listing =
         options.recursive()
             ? FolderView.items(selected.list(files), UnaryOperator.identity())

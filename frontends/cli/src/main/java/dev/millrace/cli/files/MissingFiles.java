@@ -109,7 +109,7 @@ final class MissingFiles {
     } catch (IOException e) {
       throw LocalErrors.writing(confirmedFile(historyFile), e);
     }
-    session.answer(
+    session.printResult(
         Map.of("confirmed", count),
         "confirmed %s as missing: a watcher with --delete now deletes the stored copies"
             .formatted(Printable.count(count, "file")));
@@ -142,14 +142,14 @@ final class MissingFiles {
     Drives drives = new Drives();
     Set<String> clearedFolders =
         gone.stream()
-            .filter(path -> !FileRoles.isTemporary(path))
-            .map(FileRoles::folder)
+            .filter(path -> !SpecialFileNames.isTemporary(path))
+            .map(SpecialFileNames::folder)
             .collect(Collectors.toSet());
     for (String path : gone) {
       if (history.get(path).isEmpty() || !Files.notExists(local(path), LinkOption.NOFOLLOW_LINKS)) {
         continue;
       }
-      boolean journal = FileRoles.databaseOf(path).isPresent();
+      boolean journal = SpecialFileNames.databaseOf(path).isPresent();
       if (journal) {
         leftovers.add(path);
       }
@@ -158,7 +158,8 @@ final class MissingFiles {
       }
       if (isOnMissingDrive(path, drives)) {
         heldChanged |= held.add(path);
-      } else if (FileRoles.isTemporary(path) && !clearedFolders.contains(FileRoles.folder(path))) {
+      } else if (SpecialFileNames.isTemporary(path)
+          && !clearedFolders.contains(SpecialFileNames.folder(path))) {
         leftovers.add(path);
       } else if (!journal) {
         markGone(path);
@@ -202,7 +203,7 @@ final class MissingFiles {
   private boolean isOnMissingDrive(String path, Drives drives) {
     return history
         .get(path)
-        .filter(entry -> !entry.drive().equals(drives.of(local(FileRoles.folder(path)))))
+        .filter(entry -> !entry.drive().equals(drives.of(local(SpecialFileNames.folder(path)))))
         .isPresent();
   }
 
@@ -214,13 +215,13 @@ final class MissingFiles {
   List<String> obsolete(boolean folderEmpty, long nowNanos) {
     List<String> obsolete = new ArrayList<>();
     for (String path : List.copyOf(leftovers)) {
-      if (FileRoles.databaseOf(path).filter(files::isWaiting).isPresent()
+      if (SpecialFileNames.databaseOf(path).filter(files::isWaiting).isPresent()
           || (cleanupFailures.containsKey(path) && nowNanos - cleanupRetryNanos < 0)) {
         continue;
       }
       if (cleanupFailures.containsKey(path) || (!folderEmpty && hasFinished(path))) {
         obsolete.add(path);
-      } else if (FileRoles.databaseOf(path).isEmpty()) {
+      } else if (SpecialFileNames.databaseOf(path).isEmpty()) {
         leftovers.remove(path);
         markGone(path);
       }
@@ -232,10 +233,10 @@ final class MissingFiles {
   /// disk, the database disappears too or is older than its journal, and the stored journal is
   /// still needed.
   private boolean hasFinished(String path) {
-    Optional<String> database = FileRoles.databaseOf(path);
+    Optional<String> database = SpecialFileNames.databaseOf(path);
     Optional<Entry> own = history.get(path);
     if (own.isEmpty() || database.isEmpty()) {
-      return own.isPresent() && Files.isDirectory(local(FileRoles.folder(path)));
+      return own.isPresent() && Files.isDirectory(local(SpecialFileNames.folder(path)));
     }
     boolean holdsNoData = own.get().sizeBytes() == 0 || path.endsWith("-shm");
     return database
@@ -272,7 +273,7 @@ final class MissingFiles {
                 .formatted(
                     target,
                     path,
-                    FileRoles.databaseOf(path).isPresent()
+                    SpecialFileNames.databaseOf(path).isPresent()
                         ? "journal is obsolete and can corrupt its database after a download"
                         : "temporary file is obsolete",
                     e.getMessage()));
@@ -284,7 +285,7 @@ final class MissingFiles {
   Optional<String> databaseWithLeftover(String folder) {
     return leftovers.stream()
         .filter(path -> path.startsWith(folder))
-        .flatMap(path -> FileRoles.databaseOf(path).stream())
+        .flatMap(path -> SpecialFileNames.databaseOf(path).stream())
         .filter(files::isWaiting)
         .findFirst();
   }

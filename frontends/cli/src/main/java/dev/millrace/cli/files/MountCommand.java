@@ -11,7 +11,7 @@ import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
-import dev.millrace.cli.command.Values;
+import dev.millrace.cli.command.ValueParser;
 import dev.millrace.cli.local.PathNames;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.operation.MoveOperations;
@@ -73,7 +73,8 @@ public final class MountCommand implements Command {
               + ": there are no files in this folder: choose a folder listed by 'millrace ls', or add --write");
     }
     Mount.Use use = writes ? Mount.Use.WRITING : Mount.Use.READING;
-    try (Mount mount = Mount.start(tree, point, use, e -> session.remark("" + e.getMessage()));
+    try (Mount mount =
+            Mount.start(tree, point, use, e -> session.printNotice("" + e.getMessage()));
         tree) {
       point.widenReadAhead();
       announce(new ObjectName(name.bucket(), prefix), point, writes, session);
@@ -89,7 +90,7 @@ public final class MountCommand implements Command {
   private static Duration timeout(Arguments arguments) {
     Duration timeout = arguments.duration(TIMEOUT, "10s or 2min").orElse(Duration.ofSeconds(30));
     if (timeout.isZero() || timeout.toDays() > 0) {
-      throw Values.wrong(
+      throw ValueParser.invalidValue(
           TIMEOUT, arguments.value(TIMEOUT).orElseThrow(), "use a time such as 10s or 2min");
     }
     return timeout;
@@ -109,7 +110,7 @@ public final class MountCommand implements Command {
 
   private static void announce(ObjectName name, MountPoint point, boolean writes, Session session) {
     if (!session.millrace().remote()) {
-      session.remark(
+      session.printNotice(
           "no node is running, so other commands on this home wait until the mount ends: to avoid this, run 'millrace up' before mounting");
     }
     Map<String, Object> json = new LinkedHashMap<>();
@@ -117,7 +118,7 @@ public final class MountCommand implements Command {
     json.put("prefix", name.path());
     json.put("folder", point.path().toString());
     json.put("write", writes);
-    session.answer(
+    session.printResult(
         json,
         Printable.of("mounted " + name + " on " + point.path() + (writes ? "" : ", read-only")));
     session.out().flushQuietly();

@@ -3,7 +3,7 @@ package dev.millrace.cli.files;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Parallel;
-import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectedObjects;
 import dev.millrace.cli.command.Session;
 import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.client.operation.RetentionOperations.OldVersion;
@@ -15,7 +15,7 @@ import java.util.List;
 /// Runs `rm --old-versions`, which permanently deletes every version except the current one, and
 /// all versions of deleted keys. The node refuses if a key's current version has changed since it
 /// was listed.
-record OldVersions(Session session, Selected selected, RemoveReport report) {
+record OldVersions(Session session, SelectedObjects selected, RemoveReport report) {
   void destroy() {
     Iterator<Listed> listing = selected.listOrFail(session.files());
     try (Parallel parallel = new Parallel(session.stop())) {
@@ -39,7 +39,7 @@ record OldVersions(Session session, Selected selected, RemoveReport report) {
     Listed current = history.getFirst();
     List<Listed> old = history.subList(current.deleteMarker() ? 0 : 1, history.size()).reversed();
     if (report.dryRun()) {
-      old.forEach(listed -> report.would(selected.ref(listed)));
+      old.forEach(listed -> report.reportDryRun(selected.ref(listed)));
     } else if (!old.isEmpty()) {
       parallel.start(0, () -> destroy(old, current));
     }

@@ -177,7 +177,8 @@ public final class PutCommand implements Command {
       }
       Optional<LocalFile> file = LinkOptions.file(source.path(), links);
       if (file.isEmpty()) {
-        return () -> session.remark(PathNames.shown(source.path()) + ": a symbolic link: skipped");
+        return () ->
+            session.printNotice(PathNames.shown(source.path()) + ": a symbolic link: skipped");
       }
       ObjectKey key = new ObjectKey(source.key());
       return () -> send(file.get(), key);

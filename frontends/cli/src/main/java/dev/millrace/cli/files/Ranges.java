@@ -1,7 +1,7 @@
 package dev.millrace.cli.files;
 
 import dev.millrace.cli.command.UsageException;
-import dev.millrace.cli.command.Values;
+import dev.millrace.cli.command.ValueParser;
 import dev.millrace.model.ByteRange;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,7 +15,7 @@ final class Ranges {
   static ByteRange parse(String text) {
     Matcher matcher = RANGE.matcher(text);
     if (!matcher.matches() || text.length() == 1) {
-      throw Values.wrong("range", text, "invalid range: use 0-99, 100- or -100");
+      throw ValueParser.invalidValue("range", text, "invalid range: use 0-99, 100- or -100");
     }
     String first = matcher.group(1);
     String last = matcher.group(2);

@@ -7,7 +7,7 @@ import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Parallel;
-import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectedObjects;
 import dev.millrace.cli.command.SelectionOptions;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
@@ -76,16 +76,17 @@ public final class RemoveCommand implements Command {
       session.each(
           ObjectName.parseAll(arguments.words()),
           name -> {
-            var uses = new AffectedUses(session, name, options.recursive());
+            var affected = new AffectedLinksAndAnalyses(session, name, options.recursive());
             if (version.isPresent()) {
               removals.destroy(name.ref(version));
             } else if (old) {
-              new OldVersions(session, Selected.of(removals.files(), name, options, true), report)
+              new OldVersions(
+                      session, SelectedObjects.of(removals.files(), name, options, true), report)
                   .destroy();
             } else {
               removals.remove(name);
             }
-            uses.nameLinks();
+            affected.nameLinks();
           });
       report.summarise();
     }
@@ -113,8 +114,8 @@ public final class RemoveCommand implements Command {
         delete(ObjectRef.current(name.bucket(), name.key()));
         if (name.folder()
             && !report.dryRun()
-            && Selected.literal(name, options).list(files()).hasNext()) {
-          session.remark(
+            && SelectedObjects.literal(name, options).list(files()).hasNext()) {
+          session.printNotice(
               name + ": the folder's contents were not removed: add --recursive to remove them");
         }
       } catch (MillraceException e) {
@@ -124,21 +125,21 @@ public final class RemoveCommand implements Command {
         throw name.folder()
             ? new MillraceException(
                 e.code(),
-                Selected.literal(name, options)
+                SelectedObjects.literal(name, options)
                     + ": no such object: add --recursive to remove everything under it",
                 e)
-            : Selected.literal(name, options).nothing(files());
+            : SelectedObjects.literal(name, options).nothing(files());
       }
     }
 
     private void selected(ObjectName name) {
-      Selected selected = Selected.of(files(), name, options, versions);
+      SelectedObjects selected = SelectedObjects.of(files(), name, options, versions);
       Iterator<Listed> listing = selected.listOrFail(files());
       try (Parallel parallel = new Parallel(session.stop())) {
         while (listing.hasNext()) {
           Listed listed = listing.next();
           if (report.dryRun()) {
-            report.would(listed.in(name.bucket())); // Keeps the listing's order.
+            report.reportDryRun(listed.in(name.bucket())); // Keeps the listing's order.
           } else {
             parallel.start(0, () -> listed(name, listed));
           }
@@ -153,7 +154,7 @@ public final class RemoveCommand implements Command {
     /// Records the deletion, so that the console knows which files to bring back when the folder is
     /// restored.
     private void noteDeletion(ObjectName name, TrashOperations.Period period) {
-      KeyScope folder = AffectedUses.scopes(name, true).getLast();
+      KeyScope folder = AffectedLinksAndAnalyses.scopes(name, true).getLast();
       try {
         var _ =
             session.call(
@@ -176,7 +177,7 @@ public final class RemoveCommand implements Command {
 
     private void delete(ObjectRef ref) {
       if (report.dryRun()) {
-        report.would(ref.version().isPresent() ? ref : files().stat(ref).ref());
+        report.reportDryRun(ref.version().isPresent() ? ref : files().stat(ref).ref());
       } else {
         report.removed(files().delete(ref.bucket(), ref.key()));
       }
@@ -184,7 +185,7 @@ public final class RemoveCommand implements Command {
 
     void destroy(ObjectRef ref) {
       if (report.dryRun()) {
-        report.would(versions ? ref : files().stat(ref).ref());
+        report.reportDryRun(versions ? ref : files().stat(ref).ref());
       } else {
         files().destroy(ref);
         report.destroyed(ref);

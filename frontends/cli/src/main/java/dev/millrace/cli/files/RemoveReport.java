@@ -65,7 +65,7 @@ final class RemoveReport implements AutoCloseable {
   }
 
   /// Reports in a dry run that this object would be removed.
-  synchronized void would(ObjectRef ref) {
+  synchronized void reportDryRun(ObjectRef ref) {
     count++;
     if (json != null) {
       json.element(fields(ref, "dryRun"));

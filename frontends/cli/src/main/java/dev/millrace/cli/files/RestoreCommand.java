@@ -3,7 +3,7 @@ package dev.millrace.cli.files;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ObjectName;
-import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectedObjects;
 import dev.millrace.cli.command.SelectionOptions;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
@@ -65,7 +65,7 @@ public final class RestoreCommand implements Command {
     if (by.isPresent() && at.isEmpty()) {
       throw new UsageException("--by requires a time to restore to: add --at TIME");
     }
-    Selected selected = Selected.of(session.files(), name, options, true);
+    SelectedObjects selected = SelectedObjects.of(session.files(), name, options, true);
     var restore =
         new FolderRestore(
             session, selected, arguments.flag("--delete"), arguments.flag("--dry-run"));
@@ -75,16 +75,16 @@ public final class RestoreCommand implements Command {
       restore.run(at);
     }
     if (!arguments.flag("--dry-run")) {
-      new AffectedUses(session, name, options.recursive()).restored();
+      new AffectedLinksAndAnalyses(session, name, options.recursive()).restored();
     }
   }
 
   private static void one(ObjectName name, VersionId version, Session session) {
     ObjectInfo made =
         session.files().copy(name.ref(Optional.of(version)), name.bucket(), name.key());
-    session.announce(made);
-    new AffectedUses(session, name, false).restored();
-    session.answer(
+    session.warnIfUnderReplicated(made);
+    new AffectedLinksAndAnalyses(session, name, false).restored();
+    session.printResult(
         JsonViews.version(made), "restored " + name + " from " + version + " as " + made.id());
   }
 }

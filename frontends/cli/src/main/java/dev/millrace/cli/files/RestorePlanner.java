@@ -1,11 +1,11 @@
 package dev.millrace.cli.files;
 
-import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectedObjects;
 import dev.millrace.cli.files.RestoreStep.CopyBack;
 import dev.millrace.cli.files.RestoreStep.Leave;
+import dev.millrace.cli.files.RestoreStep.Message;
 import dev.millrace.cli.files.RestoreStep.Remove;
 import dev.millrace.cli.files.RestoreStep.Restore;
-import dev.millrace.cli.files.RestoreStep.Say;
 import dev.millrace.client.Files;
 import dev.millrace.client.operation.HistoryOperations.Departure;
 import dev.millrace.client.operation.HistoryOperations.Past;
@@ -30,12 +30,16 @@ import java.util.stream.Stream;
 /// @param delete whether to remove files that didn't exist at the restore time
 /// @param isBack tests whether a moved file has been restored under the given former name
 record RestorePlanner(
-    Files files, Selected selected, boolean suspended, boolean delete, Predicate<String> isBack) {
+    Files files,
+    SelectedObjects selected,
+    boolean suspended,
+    boolean delete,
+    Predicate<String> isBack) {
   static final String FROM_BACKUP = "use a backup ('millrace backup ls' lists its snapshots)";
 
   /// Brings back the last version of a deleted file.
   List<RestoreStep> undelete(List<Listed> history) {
-    return settle(
+    return planSteps(
         history, history.stream().filter(it -> !it.deleteMarker()).findFirst(), Past.NONE);
   }
 
@@ -70,7 +74,7 @@ record RestorePlanner(
     if (own.filter(it -> !it.deleteMarker()).isPresent()
         || old.isEmpty()
         || old.getFirst().deleteMarker()) {
-      return settle(history, own, past);
+      return planSteps(history, own, past);
     }
     return arrived(history, old.getFirst(), past);
   }
@@ -83,14 +87,14 @@ record RestorePlanner(
     boolean deleted = new KeyHistory(history).trash().contains(version);
     boolean back = isBack.test(from);
     if (back && (delete || deleted)) {
-      return settle(history, Optional.empty(), past);
+      return planSteps(history, Optional.empty(), past);
     }
     boolean superseded = deleted && !history.getFirst().deleteMarker();
     List<RestoreStep> steps =
-        new ArrayList<>(superseded ? List.of() : settle(history, Optional.of(version), past));
+        new ArrayList<>(superseded ? List.of() : planSteps(history, Optional.of(version), past));
     if (!back) {
       steps.add(
-          new Say(
+          new Message(
               version.key(),
               "the file was at %s at that time, and was not moved back: restore a folder that contains both locations"
                   .formatted(from),
@@ -153,18 +157,19 @@ record RestorePlanner(
       return steps;
     }
     AccountChanges.Undo undo = changes.undo(history, past);
-    undo.doubt().ifPresent(why -> steps.add(new Say(key, why, false)));
+    undo.doubt().ifPresent(why -> steps.add(new Message(key, why, false)));
     undo.obstacle().ifPresent(why -> steps.addAll(fail(key, why)));
     if (undo.newest() > 0) {
       Optional<Listed> wanted = history.stream().skip(undo.newest()).findFirst();
       if (wanted.isEmpty() && !delete && !history.getFirst().deleteMarker()) {
         steps.add(
-            new Say(key, "it has no version from before " + changes.user() + " changed it", false));
+            new Message(
+                key, "it has no version from before " + changes.user() + " changed it", false));
       }
       steps.addAll(
           wanted.filter(it -> !it.deleteMarker() && files.isLost(selected.ref(it))).isPresent()
               ? fail(key, "the data of its earlier version is lost: " + FROM_BACKUP)
-              : settle(history, wanted, past));
+              : planSteps(history, wanted, past));
     }
     return steps;
   }
@@ -172,7 +177,7 @@ record RestorePlanner(
   /// Plans the steps that bring a key to the wanted state.
   ///
   /// @param then the version or delete marker to return to, or empty if the key had none
-  private List<RestoreStep> settle(List<Listed> history, Optional<Listed> then, Past past) {
+  private List<RestoreStep> planSteps(List<Listed> history, Optional<Listed> then, Past past) {
     Listed current = history.getFirst();
     ObjectKey key = current.key();
     Optional<Listed> wanted = then.filter(version -> !version.deleteMarker());
@@ -224,7 +229,7 @@ record RestorePlanner(
   }
 
   private static List<RestoreStep> fail(ObjectKey key, String why) {
-    return List.of(new Say(key, why, true));
+    return List.of(new Message(key, why, true));
   }
 
   /// Whether the current version is lost, and the wanted one has the same bytes in other chunks.
@@ -236,7 +241,7 @@ record RestorePlanner(
 
   /// Whether restoring a version would change nothing. Listings don't include metadata, so it is
   /// fetched when the two versions have the same bytes.
-  static boolean same(Files files, Selected selected, Listed current, Listed wanted) {
+  static boolean same(Files files, SelectedObjects selected, Listed current, Listed wanted) {
     Function<Listed, List<?>> description =
         version -> {
           ObjectInfo info = files.stat(selected.ref(version));

@@ -23,5 +23,5 @@ sealed interface RestoreStep {
   ///
   /// @param fails whether the key couldn't be restored as requested, which makes the message an
   ///   error
-  record Say(ObjectKey key, String text, boolean fails) implements RestoreStep {}
+  record Message(ObjectKey key, String text, boolean fails) implements RestoreStep {}
 }

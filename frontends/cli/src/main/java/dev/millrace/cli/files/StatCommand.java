@@ -12,9 +12,9 @@ import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.show.JsonViews;
-import dev.millrace.cli.show.Origin;
-import dev.millrace.cli.show.OwnInputs;
 import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.ProvenanceViews;
+import dev.millrace.cli.show.ResultProvenance;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.operation.FileOperations;
 import dev.millrace.model.FileAttributes;
@@ -42,7 +42,8 @@ public final class StatCommand implements Command {
     if (session.json()) {
       Map<String, @Nullable Object> fields = JsonViews.version(found);
       fields.put(
-          "provenance", explain(found, session, Integer.MAX_VALUE).map(Origin::shape).orElse(null));
+          "provenance",
+          explain(found, session, Integer.MAX_VALUE).map(ProvenanceViews::shape).orElse(null));
       popularity.ifPresent(known -> {
         fields.put("requests", known.requests());
         fields.put(
@@ -118,10 +119,10 @@ public final class StatCommand implements Command {
       return;
     }
     Explanation from = known.get();
-    Origin.lines(from).forEach(session::field);
+    ProvenanceViews.lines(from).forEach(session::field);
     session.field(
         "computed",
-        Origin.times(from.computed(), session.zone())
+        ProvenanceViews.times(from.computed(), session.zone())
             + ", from "
             + Printable.count(from.inputCount(), "input"));
   }
@@ -133,6 +134,6 @@ public final class StatCommand implements Command {
       return Optional.empty();
     }
     return Failures.emptyOn(
-        ErrorCode.NO_SUCH_JOB, () -> OwnInputs.explain(session.jobs(), found, mostInputs));
+        ErrorCode.NO_SUCH_JOB, () -> ResultProvenance.explain(session.jobs(), found, mostInputs));
   }
 }

@@ -15,7 +15,7 @@ import dev.millrace.cli.local.LocalTree;
 import dev.millrace.cli.local.PathNames;
 import dev.millrace.cli.local.SymlinkMode;
 import dev.millrace.model.Listed;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -73,7 +73,9 @@ final class Sync {
                   first,
                   target.bucket(),
                   target.path(),
-                  file -> drives.see(Objects.requireNonNullElse(file.path().getParent(), source)));
+                  file ->
+                      drives.recordDrive(
+                          Objects.requireNonNullElse(file.path().getParent(), source)));
       if (mayDelete(report.failures())) {
         try (Parallel parallel = new Parallel(session.stop())) {
           compareStored(
@@ -83,7 +85,7 @@ final class Sync {
               extra -> {
                 String path = extra.key().value().substring(target.path().length());
                 Optional<String> drive =
-                    drives.missingDrive(PathNames.parse(source, FileRoles.folder(path)));
+                    drives.missingDrive(PathNames.parse(source, SpecialFileNames.folder(path)));
                 drive.ifPresent(missingDrives::add);
                 if (drive.isEmpty() || allowMissingDrive) {
                   parallel.start(0, () -> remove(target, extra, report));
@@ -123,7 +125,7 @@ final class Sync {
 
   private boolean mayDelete(long failures) {
     if (delete && failures > 0) {
-      session.remark("nothing was removed because some files could not be read or copied");
+      session.printNotice("nothing was removed because some files could not be read or copied");
     }
     return delete && failures == 0;
   }
@@ -164,7 +166,7 @@ final class Sync {
             problem = Optional.of("its local counterpart was skipped");
           }
           if (problem.isPresent()) {
-            session.remark(
+            session.printNotice(
                 "%s%s: not deleted, because %s: use 'millrace rm' to delete it"
                     .formatted(target, pair.path(), problem.get()));
           } else {
@@ -208,7 +210,7 @@ final class Sync {
   /// because that is more likely a typo than a request to empty the target.
   void down(ObjectName source, Path target) {
     if (!StoredListing.all(files, source.bucket(), source.path()).hasNext()) {
-      throw Missing.prefix(source.toString(), source.bucket());
+      throw NotFoundErrors.prefix(source.toString(), source.bucket());
     }
     boolean there = Files.exists(target);
     if (settings.dryRun() && !there) {
@@ -228,7 +230,7 @@ final class Sync {
         switch (sides.next()) {
           case FolderDiff.Step.Skipped _ -> {}
           case FolderDiff.Step.Reserved(Path path, String why) ->
-              session.remark(PathNames.shown(path) + ": " + why + ": skipped");
+              session.printNotice(PathNames.shown(path) + ": " + why + ": skipped");
           case FolderDiff.Step.Failed failed -> report.failed(failed.error());
           case FolderDiff.Step.Pair pair when isBlocked(pair, target) -> blocked.add(pair);
           case FolderDiff.Step.Pair pair -> {
@@ -366,14 +368,14 @@ final class Sync {
     }
     LocalFile local = pair.local().get();
     // The comparison may have to read the whole file.
-    boolean same = LocalCopy.sameBytes(local, stored, settings.byTime(), session.stop());
-    if (same && LocalCopy.sameAttributes(local, stored)) {
+    boolean same = LocalFileComparison.sameBytes(local, stored, settings.byTime(), session.stop());
+    if (same && LocalFileComparison.sameAttributes(local, stored)) {
       report.unchanged();
     } else if (settings.dryRun()) {
       report.wouldRead(source.bucket(), stored);
     } else if (same) {
       try {
-        local.become(stored.file());
+        local.applyAttributes(stored.file());
         report.updated(local.path());
       } catch (MillraceException e) {
         report.failed(e);

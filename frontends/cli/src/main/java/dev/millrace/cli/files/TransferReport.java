@@ -232,7 +232,7 @@ public final class TransferReport implements AutoCloseable {
 
   @GuardedBy("this")
   private void newVersion(String action, String source, ObjectInfo version) {
-    session.announce(version);
+    session.warnIfUnderReplicated(version);
     showUploads();
     if (asJson) {
       Map<String, @Nullable Object> fields = new LinkedHashMap<>();

@@ -39,7 +39,7 @@ public final class VersionsCommand implements Command {
           versions
               .gather(Gatherers.windowFixed(HistoryOperations.BATCH))
               .flatMap(it -> withAuthors(it, session)),
-          Authored::json,
+          VersionWithAuthor::json,
           new Table("VERSION", "CREATED", ">SIZE", "ETAG", "AUTHOR").inBatches(),
           it ->
               Stream.concat(
@@ -63,15 +63,16 @@ public final class VersionsCommand implements Command {
     };
   }
 
-  private static Stream<Authored> withAuthors(List<VersionInfo> versions, Session session) {
+  private static Stream<VersionWithAuthor> withAuthors(
+      List<VersionInfo> versions, Session session) {
     var request =
         new HistoryOperations.OfVersions(versions.stream().map(VersionInfo::ref).toList());
     Map<String, String> authors = session.call(HistoryOperations.AUTHORS, request).byVersion();
     return versions.stream()
-        .map(it -> new Authored(it, Optional.ofNullable(authors.get(it.id().toString()))));
+        .map(it -> new VersionWithAuthor(it, Optional.ofNullable(authors.get(it.id().toString()))));
   }
 
-  private record Authored(VersionInfo version, Optional<String> author) {
+  private record VersionWithAuthor(VersionInfo version, Optional<String> author) {
     Map<String, @Nullable Object> json() {
       Map<String, @Nullable Object> fields = JsonViews.version(version);
       fields.put("author", author.orElse(null));

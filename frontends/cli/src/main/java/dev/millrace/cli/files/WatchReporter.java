@@ -99,7 +99,7 @@ final class WatchReporter {
             watch::status,
             maxSilence(arguments),
             report -> send(report, session),
-            session::remark,
+            session::printNotice,
             Clock.system());
     var exit = new CompletableFuture<Optional<String>>();
     Thread thread =

@@ -56,7 +56,7 @@ final class WatchUploads {
 
   private static final Comparator<Due> OLDEST_FIRST =
       Comparator.comparing((Due due) -> due.file().modified())
-          .thenComparingInt(due -> -FileRoles.folder(due.path()).length());
+          .thenComparingInt(due -> -SpecialFileNames.folder(due.path()).length());
 
   /// Receives notifications of activity, on any thread.
   interface Listener {
@@ -104,12 +104,12 @@ final class WatchUploads {
     list(batch);
     List<Due> ordered = batch.stream().sorted(OLDEST_FIRST).toList();
     Map<String, Due> newest = new HashMap<>();
-    ordered.forEach(due -> newest.put(FileRoles.folder(due.path()), due));
+    ordered.forEach(due -> newest.put(SpecialFileNames.folder(due.path()), due));
     List<Due> last =
         newest.values().stream().sorted(Comparator.comparingLong(due -> -depth(due))).toList();
     try (Parallel parallel = new Parallel(session.stop())) {
       for (Due due : ordered) {
-        if (!due.equals(newest.get(FileRoles.folder(due.path())))) {
+        if (!due.equals(newest.get(SpecialFileNames.folder(due.path())))) {
           start(due, parallel);
         }
       }
@@ -167,9 +167,9 @@ final class WatchUploads {
     history.setProperty("drive", drives.of(options.source()));
     TreeSet<String> paths = new TreeSet<>(KeyOrder::compare);
     batch.forEach(due -> paths.add(due.path()));
-    String folder = FileRoles.folder(paths.first());
+    String folder = SpecialFileNames.folder(paths.first());
     while (!paths.last().startsWith(folder)) {
-      folder = FileRoles.folder(folder.substring(0, folder.length() - 1));
+      folder = SpecialFileNames.folder(folder.substring(0, folder.length() - 1));
     }
     String prefix = target.path() + folder;
     StoredListing listing =
@@ -223,11 +223,12 @@ final class WatchUploads {
       this.due = due;
       this.path = due.path();
       this.file = due.file();
-      this.drive = drives.of(PathNames.parse(options.source(), FileRoles.folder(path)));
+      this.drive = drives.of(PathNames.parse(options.source(), SpecialFileNames.folder(path)));
       this.known = history.get(path);
       this.current = Optional.ofNullable(stored.get(path));
       this.growth = files.growth(path);
-      if (FileRoles.isTemporary(path) && known.filter(entry -> entry.describes(file)).isEmpty()) {
+      if (SpecialFileNames.isTemporary(path)
+          && known.filter(entry -> entry.describes(file)).isEmpty()) {
         // Even if the response to this upload is lost, the file must be cleaned up later.
         String etag =
             current
@@ -304,8 +305,8 @@ final class WatchUploads {
               && known.isEmpty()
               && !due.distrusted()
               && TimeUnit.NANOSECONDS.toMillis(due.changeNanos()) < listed.storedMillis();
-      return LocalCopy.sameSizeAndKind(file, listed)
-          && ((trusted && LocalCopy.sameTime(file, listed)) || hasDigest(listed.etag()));
+      return LocalFileComparison.sameSizeAndKind(file, listed)
+          && ((trusted && LocalFileComparison.sameTime(file, listed)) || hasDigest(listed.etag()));
     }
 
     /// Returns the ETag of an earlier version with this file's time and content. If the history
@@ -392,7 +393,7 @@ final class WatchUploads {
                   current.isPresent() ? "replaced" : "removed",
                   remedy);
       if (!files.isInConflict(path)) {
-        session.remark(why);
+        session.printNotice(why);
       }
       files.conflict(path, why, clock.nanoTime());
     }

@@ -182,7 +182,7 @@ final class WatchedFiles {
     long pauseNanos = nowNanos - state.lastChangedNanos;
     Pending pending = pending(path, state, nowNanos);
     if (pending.marker) {
-      foldersWithNewMarkers.add(FileRoles.folder(path));
+      foldersWithNewMarkers.add(SpecialFileNames.folder(path));
     }
     conflicts.remove(path);
     state.lastChangedNanos = nowNanos;
@@ -204,7 +204,7 @@ final class WatchedFiles {
       state.pending = new Pending();
       state.pending.sinceNanos = nowNanos;
       state.pending.unsettledSinceNanos = nowNanos;
-      state.pending.marker = FileRoles.isMarker(path, extraMarkers);
+      state.pending.marker = SpecialFileNames.isMarker(path, extraMarkers);
       waiting.put(path, state);
     }
     return state.pending;
@@ -279,7 +279,7 @@ final class WatchedFiles {
   /// A file that must be stored, or cleaned up, before this marker may be stored.
   Optional<String> blocker(String marker) {
     State own = state(marker);
-    String folder = FileRoles.folder(marker);
+    String folder = SpecialFileNames.folder(marker);
     boolean patient = scanStartNanos - own.lastChangedNanos < OVERDUE_SETTLES * settleNanos;
     return below(waiting, folder)
         .filter(entry -> {
@@ -291,7 +291,7 @@ final class WatchedFiles {
         .or(() ->
             below(missing, folder)
                 .map(Map.Entry::getKey)
-                .filter(FileRoles::isTemporary)
+                .filter(SpecialFileNames::isTemporary)
                 .findFirst());
   }
 

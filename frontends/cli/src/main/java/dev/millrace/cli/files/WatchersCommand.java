@@ -28,7 +28,7 @@ public final class WatchersCommand implements Command {
     if (arguments.action().equals("rm")) {
       String id = arguments.word(1);
       session.call(WatcherOperations.REMOVE_WATCHER, new WatcherId(id));
-      session.answer(
+      session.printResult(
           Map.of("removed", id), "removed watcher " + id + "; it reappears if it checks in again");
     } else {
       list(session);

@@ -6,7 +6,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.ObjectName;
-import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectedObjects;
 import dev.millrace.cli.command.SelectionOptions;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
@@ -99,14 +99,14 @@ final class WholeMove {
                   Printable.count(plan.files(), "file"),
                   ByteUnits.format(plan.sizeBytes()),
                   Printable.count(plan.conflictCount(), "conflict"));
-      session.answer(
+      session.printResult(
           plan,
           Stream.of(conflicts, plan.effects().stream().map(Effect::text), Stream.of(sum))
               .flatMap(Function.identity())
               .collect(Collectors.joining("\n")));
       return;
     }
-    plan.effects().forEach(effect -> session.remark(effect.text()));
+    plan.effects().forEach(effect -> session.printNotice(effect.text()));
     requireAnswers(plan, request);
     report(move(request));
   }
@@ -115,7 +115,7 @@ final class WholeMove {
   /// name, and a wildcard selects each matching file.
   private List<Renamed> renames(ObjectName source, ObjectName target, SelectionOptions options) {
     Files files = session.files();
-    Selected selected = Selected.of(files, source, options, true);
+    SelectedObjects selected = SelectedObjects.of(files, source, options, true);
     KeySelection selection = selected.selection();
     List<String> paths = new ArrayList<>();
     if (selection.wildcards()) {
@@ -189,7 +189,7 @@ final class WholeMove {
   }
 
   private void report(MoveOperations.Progress end) {
-    session.answer(
+    session.printResult(
         end,
         "moved "
             + Printable.count(end.files(), "file")

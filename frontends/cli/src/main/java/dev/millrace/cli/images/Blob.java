@@ -26,7 +26,7 @@ record Blob(String name, long sizeBytes, Optional<String> digest, Opener content
   /// Reads and verifies a manifest or a configuration.
   byte[] read() throws IOException {
     if (sizeBytes > MAX_JSON_BYTES) {
-      throw Refusals.tooLarge(
+      throw ImageErrors.tooLarge(
           "a manifest or configuration of more than " + ByteUnits.format(MAX_JSON_BYTES));
     }
     try (InputStream in = content.open()) {
@@ -38,7 +38,7 @@ record Blob(String name, long sizeBytes, Optional<String> digest, Opener content
 
   static void verify(String name, Optional<String> wanted, String actual) {
     if (wanted.isPresent() && !wanted.get().equals(actual)) {
-      throw Refusals.damaged(Refusals.quoted(name) + " does not match its digest");
+      throw ImageErrors.damaged(ImageErrors.quoted(name) + " does not match its digest");
     }
   }
 
@@ -53,7 +53,7 @@ record Blob(String name, long sizeBytes, Optional<String> digest, Opener content
   /// Returns the hexadecimal part of an untrusted digest, which is safe to use as a file name.
   static String hexOf(String digest) {
     if (!digest.matches("sha256:[0-9a-f]{64}")) {
-      throw Refusals.damaged(Refusals.quoted(digest) + " is not a SHA-256 digest");
+      throw ImageErrors.damaged(ImageErrors.quoted(digest) + " is not a SHA-256 digest");
     }
     return digest.substring(digest.indexOf(':') + 1);
   }

@@ -71,14 +71,14 @@ final class Flattener {
   /// Refuses an image by the sizes in its manifest, before any layer is read or downloaded.
   static void checkSizes(List<Long> layerBytes) {
     if (layerBytes.size() > MAX_LAYERS) {
-      throw Refusals.tooLarge("more than " + MAX_LAYERS + " layers");
+      throw ImageErrors.tooLarge("more than " + MAX_LAYERS + " layers");
     }
     checkSize(layerBytes.stream().mapToLong(bytes -> Math.clamp(bytes, 0, MAX_BYTES + 1)).sum());
   }
 
   private static void checkSize(long bytes) {
     if (bytes > MAX_BYTES) {
-      throw Refusals.tooLarge("more than " + ByteUnits.format(MAX_BYTES) + " in its layers");
+      throw ImageErrors.tooLarge("more than " + ByteUnits.format(MAX_BYTES) + " in its layers");
     }
   }
 
@@ -88,7 +88,7 @@ final class Flattener {
   void write(OutputStream sink) throws IOException {
     checkSizes(layers.stream().map(Blob::sizeBytes).toList());
     if (config.layerDigests().size() != layers.size()) {
-      throw Refusals.damaged("its manifest and its configuration list different layers");
+      throw ImageErrors.damaged("its manifest and its configuration list different layers");
     }
     byte[] settings = config.settings().encode();
     LayerTree tree = new LayerTree();
@@ -218,7 +218,7 @@ final class Flattener {
       }
       layer.verify(config.layerDigests().get(index));
     } catch (EOFException _) {
-      throw Refusals.damaged("layer " + (index + 1) + " ends in the middle of a file");
+      throw ImageErrors.damaged("layer " + (index + 1) + " ends in the middle of a file");
     }
   }
 
@@ -281,10 +281,10 @@ final class Flattener {
   }
 
   private static RuntimeException unreadable(Blob layer, IOException cause) {
-    return Refusals.damaged(
+    return ImageErrors.damaged(
         "%s can't be read: %s"
             .formatted(
-                Refusals.quoted(layer.name()),
+                ImageErrors.quoted(layer.name()),
                 Objects.requireNonNullElse(cause.getMessage(), "it ends too early")));
   }
 }

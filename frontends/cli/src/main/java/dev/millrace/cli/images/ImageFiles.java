@@ -30,7 +30,8 @@ interface ImageFiles {
   Optional<Blob> find(String name) throws IOException;
 
   default Blob require(String name) throws IOException {
-    return find(name).orElseThrow(() -> Refusals.damaged(Refusals.quoted(name) + " is missing"));
+    return find(name)
+        .orElseThrow(() -> ImageErrors.damaged(ImageErrors.quoted(name) + " is missing"));
   }
 
   /// The regular files in a folder. Links that lead out of the folder count as missing.
@@ -55,7 +56,7 @@ interface ImageFiles {
       int members = 0;
       for (Entry entry; (entry = tar.next()) != null; ) {
         if (++members > MAX_MEMBERS) {
-          throw Refusals.tooLarge("more than " + MAX_MEMBERS + " members in its archive");
+          throw ImageErrors.tooLarge("more than " + MAX_MEMBERS + " members in its archive");
         }
         if (entry.name().length() + entry.target().length() > MAX_NAME_BYTES) {
           continue;
@@ -72,7 +73,7 @@ interface ImageFiles {
         }
       }
     } catch (EOFException _) {
-      throw Refusals.damaged("the archive ends in the middle of a file");
+      throw ImageErrors.damaged("the archive ends in the middle of a file");
     }
     return wanted -> {
       String name = normalized(wanted);

@@ -82,7 +82,7 @@ public final class ImageImport {
       return known.getFirst();
     }
     String own = ImageInfo.architectureOf(System.getProperty("os.arch"));
-    session.remark(
+    session.printNotice(
         "no worker has reported that it can run images, so this machine's platform linux/%s is assumed: if the workers differ, use 'millrace environments add --platform'"
             .formatted(own));
     return own;
@@ -91,7 +91,7 @@ public final class ImageImport {
   /// Refuses a source that can only be a SIF image, judging by its name.
   public static void refuseSif(String source) {
     if (source.matches("(?is)(library|shub|oras)://.*|(?!docker://).*\\.(sif|simg)")) {
-      throw named(source, Refusals.sif());
+      throw named(source, ImageErrors.sif());
     }
   }
 
@@ -167,7 +167,7 @@ public final class ImageImport {
             return flatten(ImageFiles.inFolder(path), wanted, sink);
           }
           if (isSif(path)) {
-            throw Refusals.sif();
+            throw ImageErrors.sif();
           }
           Optional<ImageConfig> stored = ImageConfig.inArchive(Files.newInputStream(path));
           return stored.isPresent()
@@ -212,7 +212,8 @@ public final class ImageImport {
         session.stop().check();
         bytes += count;
         if (bytes > MAX_ARCHIVE_BYTES) {
-          throw Refusals.tooLarge("an archive of more than " + ByteUnits.format(MAX_ARCHIVE_BYTES));
+          throw ImageErrors.tooLarge(
+              "an archive of more than " + ByteUnits.format(MAX_ARCHIVE_BYTES));
         }
         try {
           sink.write(buffer, 0, count);
@@ -222,7 +223,7 @@ public final class ImageImport {
         progress.at(bytes, -1, "");
       }
     } catch (IOException _) {
-      throw Refusals.damaged("the archive can't be decompressed");
+      throw ImageErrors.damaged("the archive can't be decompressed");
     }
   }
 

@@ -75,12 +75,12 @@ final class ImageIndex {
     if (wanted.isPresent() && !allNames.isEmpty()) {
       throw MillraceException.invalid(
           "it has no image %s for %s: choose one of %s with --image"
-              .formatted(Refusals.quoted(wanted.get()), platform, listed(allNames)));
+              .formatted(ImageErrors.quoted(wanted.get()), platform, listed(allNames)));
     }
     if (!otherPlatforms.isEmpty()) {
       throw wrongPlatform(otherPlatforms, platform);
     }
-    throw Refusals.damaged("it holds no container image");
+    throw ImageErrors.damaged("it holds no container image");
   }
 
   private void readDockerSave() throws IOException {
@@ -124,7 +124,7 @@ final class ImageIndex {
       throws IOException {
     countManifest();
     if (parents.size() > MAX_NESTING) {
-      throw Refusals.damaged("its indexes are nested too deeply");
+      throw ImageErrors.damaged("its indexes are nested too deeply");
     }
     String digest = entry.get("digest").text();
     List<String> digests = Stream.concat(parents.stream(), Stream.of(digest)).toList();
@@ -213,7 +213,7 @@ final class ImageIndex {
 
   private void countManifest() {
     if (++manifests > MAX_MANIFESTS) {
-      throw Refusals.tooLarge("more than " + MAX_MANIFESTS + " manifests");
+      throw ImageErrors.tooLarge("more than " + MAX_MANIFESTS + " manifests");
     }
   }
 
@@ -221,7 +221,7 @@ final class ImageIndex {
   static boolean isImage(JsonValue manifest) {
     String type = manifest.get("config").get("mediaType").text();
     if (type.contains("sylabs.sif")) {
-      throw Refusals.sif();
+      throw ImageErrors.sif();
     }
     return type.endsWith(".image.config.v1+json")
         || type.endsWith(".container.image.v1+json")
@@ -260,7 +260,10 @@ final class ImageIndex {
   }
 
   private static String listed(Collection<String> words) {
-    return words.stream().limit(MAX_LISTED).map(Refusals::quoted).collect(Collectors.joining(", "))
+    return words.stream()
+            .limit(MAX_LISTED)
+            .map(ImageErrors::quoted)
+            .collect(Collectors.joining(", "))
         + (words.size() > MAX_LISTED ? ", …" : "");
   }
 }

@@ -86,6 +86,6 @@ record JsonValue(@Nullable Object value) {
   }
 
   private static RuntimeException invalid() {
-    return Refusals.damaged("its manifest or configuration is not valid");
+    return ImageErrors.damaged("its manifest or configuration is not valid");
   }
 }

@@ -77,7 +77,7 @@ final class LayerTree {
     List<String> path = resolveParents(entry, entry.name());
     if (path.isEmpty()) {
       if (entry.type() != EntryType.FOLDER) {
-        throw Refusals.entry(entry.name(), "replaces the root folder");
+        throw ImageErrors.entry(entry.name(), "replaces the root folder");
       }
       return;
     }
@@ -113,7 +113,7 @@ final class LayerTree {
   private void applyWhiteout(Entry entry, @Nullable Node folder, String name, int layer) {
     String hidden = name.substring(WHITEOUT.length());
     if (hidden.isEmpty() || hidden.equals(".") || hidden.equals("..")) {
-      throw Refusals.entry(entry.name(), "is not a valid whiteout");
+      throw ImageErrors.entry(entry.name(), "is not a valid whiteout");
     }
     if (folder != null) {
       removeEarlierLayers(
@@ -135,7 +135,7 @@ final class LayerTree {
   private Inode linkedInode(Entry link) {
     Node target = find(resolveParents(link, link.target()));
     if (target == null || target.inode.type() == EntryType.FOLDER) {
-      throw Refusals.entry(link.name(), "is a hard link to a folder or to a missing file");
+      throw ImageErrors.entry(link.name(), "is a hard link to a folder or to a missing file");
     }
     return target.inode;
   }
@@ -171,7 +171,7 @@ final class LayerTree {
       if (!name.equals("..")) {
         pending.addLast(name);
       } else if (pending.pollLast() == null) {
-        throw Refusals.entry(entry.name(), "points outside the image");
+        throw ImageErrors.entry(entry.name(), "points outside the image");
       }
     }
     List<String> resolved = new ArrayList<>();
@@ -188,7 +188,7 @@ final class LayerTree {
         }
       } else if (node != null && node.inode.type() == EntryType.SYMLINK) {
         if (++links > MAX_LINKS_FOLLOWED) {
-          throw Refusals.entry(entry.name(), "lies below a loop of symbolic links");
+          throw ImageErrors.entry(entry.name(), "lies below a loop of symbolic links");
         }
         if (node.inode.target().startsWith("/")) {
           resolved.clear();
@@ -228,28 +228,28 @@ final class LayerTree {
       throw tooLong(entry);
     }
     if (entry.type() == EntryType.SYMLINK && entry.target().isEmpty()) {
-      throw Refusals.entry(entry.name(), "is a symbolic link without a target");
+      throw ImageErrors.entry(entry.name(), "is a symbolic link without a target");
     }
     pathBytes += length + entry.target().length();
     if (pathBytes > MAX_TOTAL_PATH_BYTES) {
-      throw Refusals.tooLarge("too many long paths");
+      throw ImageErrors.tooLarge("too many long paths");
     }
   }
 
   private static RuntimeException tooLong(Entry entry) {
-    return Refusals.entry(entry.name(), "has a path that is too long or too deeply nested");
+    return ImageErrors.entry(entry.name(), "has a path that is too long or too deeply nested");
   }
 
   private void countEntry() {
     if (++entries > MAX_ENTRIES) {
-      throw Refusals.tooLarge("more than " + MAX_ENTRIES + " entries");
+      throw ImageErrors.tooLarge("more than " + MAX_ENTRIES + " entries");
     }
   }
 
   private void countSteps(int count) {
     steps += count;
     if (steps > MAX_STEPS) {
-      throw Refusals.tooLarge("too many whiteouts or paths through symbolic links");
+      throw ImageErrors.tooLarge("too many whiteouts or paths through symbolic links");
     }
   }
 

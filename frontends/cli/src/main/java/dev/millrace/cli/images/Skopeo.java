@@ -136,7 +136,7 @@ final class Skopeo {
         ImageIndex.forPlatform(index.get("manifests").items(), platform, others);
     if (found.isEmpty()) {
       throw others.isEmpty()
-          ? Refusals.damaged("its index is empty")
+          ? ImageErrors.damaged("its index is empty")
           : ImageIndex.wrongPlatform(others, platform);
     }
     return found.getFirst().get("digest").text();

@@ -71,7 +71,7 @@ final class TarScanner {
         return null;
       }
       if (!Compression.isTarHeader(header)) {
-        throw Refusals.damaged("expected a tar archive: uncompressed, gzip, zstd or bzip2");
+        throw ImageErrors.damaged("expected a tar archive: uncompressed, gzip, zstd or bzip2");
       }
       try {
         switch (header[156]) {
@@ -89,10 +89,10 @@ final class TarScanner {
           }
         }
       } catch (IllegalArgumentException | ArithmeticException _) {
-        throw Refusals.damaged("a tar header has an invalid number");
+        throw ImageErrors.damaged("a tar header has an invalid number");
       }
     }
-    throw Refusals.damaged("a tar entry has too many extended headers");
+    throw ImageErrors.damaged("a tar entry has too many extended headers");
   }
 
   private static Entry entry(byte[] header, Map<String, String> extended) {
@@ -102,7 +102,7 @@ final class TarScanner {
             "path", (prefix.isEmpty() ? "" : prefix + "/") + text(header, 0, 100));
     String target = extended.getOrDefault("linkpath", text(header, 157, 100));
     if (name.contains("\0") || target.contains("\0")) {
-      throw Refusals.entry(name, "has a NUL character in its name or target");
+      throw ImageErrors.entry(name, "has a NUL character in its name or target");
     }
     EntryType type =
         switch (extended.containsKey("sparse") ? 'S' : (char) header[156]) {
@@ -112,13 +112,14 @@ final class TarScanner {
           case '2' -> EntryType.SYMLINK;
           case '3', '4', '6' -> EntryType.SPECIAL;
           case '5' -> EntryType.FOLDER;
-          case 'S' -> throw Refusals.entry(name, "is a sparse tar entry, which is not supported");
-          default -> throw Refusals.entry(name, "has an unknown type");
+          case 'S' ->
+              throw ImageErrors.entry(name, "is a sparse tar entry, which is not supported");
+          default -> throw ImageErrors.entry(name, "has an unknown type");
         };
     String size = extended.get("size");
     long sizeBytes = size == null ? number(header, 124, 12) : Long.parseLong(size);
     if (sizeBytes < 0) {
-      throw Refusals.entry(name, "has a negative size");
+      throw ImageErrors.entry(name, "has a negative size");
     }
     String time = extended.get("mtime");
     long seconds = time == null ? number(header, 136, 12) : Long.parseLong(time.split("\\.", 2)[0]);
@@ -135,7 +136,8 @@ final class TarScanner {
     long size = number(header, 124, 12);
     if (size < 0 || size > MAX_EXTENDED_BYTES) {
       oversized = true;
-      throw Refusals.damaged("a tar header is larger than " + ByteUnits.format(MAX_EXTENDED_BYTES));
+      throw ImageErrors.damaged(
+          "a tar header is larger than " + ByteUnits.format(MAX_EXTENDED_BYTES));
     }
     byte[] content = in.readNBytes((int) size);
     if (content.length < size) {
@@ -152,7 +154,7 @@ final class TarScanner {
       int equals = records.indexOf('=', start);
       long end = space < 0 ? 0 : (long) start + Integer.parseInt(records, start, space, 10);
       if (space < 0 || equals < space || equals >= end - 1 || end > records.length()) {
-        throw Refusals.damaged("a tar header has an invalid PAX record");
+        throw ImageErrors.damaged("a tar header has an invalid PAX record");
       }
       String key = records.substring(space + 1, equals);
       String value = records.substring(equals + 1, (int) end - 1);

@@ -3,7 +3,7 @@ package dev.millrace.cli.jobs;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
-import dev.millrace.cli.command.Values;
+import dev.millrace.cli.command.ValueParser;
 import dev.millrace.model.Program.Cut;
 import java.util.List;
 import java.util.Locale;
@@ -111,7 +111,7 @@ final class CutOptions {
   }
 
   private static Cut.Unit unit(String word) {
-    return Values.parse(
+    return ValueParser.parse(
         SPLIT,
         word,
         it -> Cut.Unit.valueOf(it.toUpperCase(Locale.ROOT)),

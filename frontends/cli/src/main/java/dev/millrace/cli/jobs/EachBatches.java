@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.cli.command.StoredListing;
 import dev.millrace.cli.command.UsageException;
-import dev.millrace.cli.command.Values;
+import dev.millrace.cli.command.ValueParser;
 import dev.millrace.client.Files;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.Jobs.PrefixInput;
@@ -120,7 +120,7 @@ final class EachBatches {
   }
 
   private static UsageException refusal(String output, String why) {
-    return Values.wrong("output", output, "" + why);
+    return ValueParser.invalidValue("output", output, "" + why);
   }
 
   private static JobRequest request(JobRequest whole, List<Input> batch) {

@@ -12,7 +12,7 @@ import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.StoredListing;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.files.FolderDownload;
-import dev.millrace.cli.files.LocalCopy;
+import dev.millrace.cli.files.LocalFileComparison;
 import dev.millrace.cli.files.TransferReport;
 import dev.millrace.cli.jobs.WrittenFiles.Written;
 import dev.millrace.cli.local.KeyFolder;
@@ -183,7 +183,7 @@ final class EachOutputs implements RunOutput {
       }
     }
     if (!named.isEmpty()) {
-      session.remark(EachNames.orphanNote(named, prune));
+      session.printNotice(EachNames.orphanNote(named, prune));
     }
   }
 
@@ -200,6 +200,6 @@ final class EachOutputs implements RunOutput {
     }
     Path file = PathNames.parse(folder, path);
     return SpecialFiles.isFile(file)
-        && LocalCopy.sameBytes(LocalFile.at(file), listed, false, session.stop());
+        && LocalFileComparison.sameBytes(LocalFile.at(file), listed, false, session.stop());
   }
 }

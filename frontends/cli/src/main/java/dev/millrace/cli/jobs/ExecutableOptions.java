@@ -5,7 +5,7 @@ import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
-import dev.millrace.cli.command.Values;
+import dev.millrace.cli.command.ValueParser;
 import dev.millrace.cli.environments.EnvironmentNames;
 import dev.millrace.cli.help.PageText;
 import dev.millrace.model.CompanionRule;
@@ -241,7 +241,7 @@ public final class ExecutableOptions {
 
   private static WithFiles with(String word) {
     if (!word.startsWith(ObjectName.SCHEME)) {
-      throw Values.wrong(
+      throw ValueParser.invalidValue(
           WITH, word, "expected an mr:// name: upload the file first, or send it with --ship");
     }
     ObjectName name = ObjectName.parse(word);

@@ -5,8 +5,8 @@ import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.environments.StoredImages;
-import dev.millrace.cli.show.Origin;
 import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.ProvenanceViews;
 import dev.millrace.client.Explanation;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.image.ImageInfo;
@@ -24,16 +24,16 @@ public final class ExplainCommand implements Command {
 
   @Override
   public void run(Arguments arguments, Session session) {
-    Answer answer = Answer.find(arguments, session);
+    JobResultFile resultFile = JobResultFile.find(arguments, session);
     if (session.json()) {
-      Explanation all = answer.explain(session, Integer.MAX_VALUE);
-      session.printJson(Origin.shape(answer.version(), all, image(all, session)));
+      Explanation all = resultFile.explain(session, Integer.MAX_VALUE);
+      session.printJson(ProvenanceViews.shape(resultFile.version(), all, image(all, session)));
       return;
     }
-    Explanation from = answer.explain(session, Explanation.SHOWN_INPUTS);
-    session.field("object", answer.version().bucket() + "/" + answer.version().key());
-    session.field("version", answer.version().id().toString());
-    Origin.lines(from).forEach(session::field);
+    Explanation from = resultFile.explain(session, Explanation.SHOWN_INPUTS);
+    session.field("object", resultFile.version().bucket() + "/" + resultFile.version().key());
+    session.field("version", resultFile.version().id().toString());
+    ProvenanceViews.lines(from).forEach(session::field);
     image(from, session)
         .ifPresent(image -> {
           image.references().forEach(reference -> session.field("image", reference));
@@ -42,7 +42,7 @@ public final class ExplainCommand implements Command {
         });
     ZoneId zone = session.zone();
     JobInfo computed = from.computed();
-    session.field("computed", Origin.times(computed, zone));
+    session.field("computed", ProvenanceViews.times(computed, zone));
     if (!computed.id().equals(from.job().id())) {
       session.field("given", Printable.time(from.job().endedMillis(), zone));
     }
@@ -51,7 +51,7 @@ public final class ExplainCommand implements Command {
           "from",
           "job " + ancestor.job() + (ancestor.whole() ? ", all of it" : ", unchanged inputs"));
     }
-    Origin.inputs(from, session::field);
+    ProvenanceViews.inputs(from, session::field);
   }
 
   /// The container image in which the result was computed, if that version is still stored.

@@ -65,7 +65,7 @@ public final class InputsCommand implements Command {
   private record Copy(BucketName bucket, Listed listed) {
     String name() {
       return bucket.equals(BucketName.INPUTS)
-          ? CopyKey.name(listed.key())
+          ? UploadedInputKey.name(listed.key())
           : "shipped: " + listed.key();
     }
   }
@@ -159,7 +159,7 @@ public final class InputsCommand implements Command {
       }
       parallel.finish();
     }
-    session.answer(
+    session.printResult(
         Map.of("freed", count.get(), "bytes", bytes.get()),
         "freed "
             + count

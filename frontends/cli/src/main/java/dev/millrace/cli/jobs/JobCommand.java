@@ -6,8 +6,8 @@ import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.show.JsonViews;
-import dev.millrace.cli.show.Origin;
 import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.ProvenanceViews;
 import dev.millrace.cli.show.WorkJsonViews;
 import dev.millrace.cli.show.WorkText;
 import dev.millrace.client.Explanation;
@@ -96,7 +96,8 @@ public final class JobCommand implements Command {
     List<RunningTask> running = running(progress, session);
     if (!running.isEmpty()) {
       session.line("");
-      WorkText.running(running, node -> session.named("node " + node.brief())).print(session.out());
+      WorkText.running(running, node -> session.addMachineNames("node " + node.brief()))
+          .print(session.out());
     }
   }
 
@@ -156,7 +157,7 @@ public final class JobCommand implements Command {
     if (!progress.notLimited().isEmpty()) {
       session.field("limits", JobText.notLimited(progress) + " not limited: see 'millrace doctor'");
     }
-    Origin.inputs(from, session::field);
+    ProvenanceViews.inputs(from, session::field);
     job.reusedFrom().ifPresent(origin -> session.field("reused", "from " + origin));
     String output = job.spec().outputBucket() + "/" + job.spec().outputKey();
     session.field("output", job.files().map(files -> files(output, files)).orElse(output));

@@ -4,7 +4,7 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.FailureLog;
-import dev.millrace.cli.command.Values;
+import dev.millrace.cli.command.ValueParser;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.WorkText;
 import dev.millrace.model.JobId;
@@ -20,7 +20,8 @@ public final class JobText {
   private JobText() {}
 
   static JobId parse(String text) {
-    return Values.parse("job", text, JobId::parse, "invalid job ID: copy one from 'millrace jobs'");
+    return ValueParser.parse(
+        "job", text, JobId::parse, "invalid job ID: copy one from 'millrace jobs'");
   }
 
   static String state(JobProgress progress) {

@@ -49,7 +49,7 @@ final class JobWatch implements AutoCloseable {
     try {
       jobs.cancel(id);
     } catch (MillraceException _) {
-      session.remark(
+      session.printNotice(
           "job " + id + ": it may still be running: stop it with 'millrace cancel " + id + "'");
     }
   }
@@ -96,7 +96,7 @@ final class JobWatch implements AutoCloseable {
     if (!toldOfWait && why.startsWith(JobSpread.NO_ROOM)) {
       toldOfWait = true;
       progress.close(); // Ends the bar's line. The bar restarts below.
-      session.remark(
+      session.printNotice(
           "job "
               + id
               + " is waiting: "

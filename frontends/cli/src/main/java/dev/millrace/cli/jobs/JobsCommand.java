@@ -52,7 +52,8 @@ public final class JobsCommand implements Command {
             source.stream(JobFilter.UNFINISHED)
                 .filter(job -> job.job().id().compareTo(oldest) < 0)),
         session);
-    session.remark("older finished jobs are not shown: use 'millrace jobs --all' to list them");
+    session.printNotice(
+        "older finished jobs are not shown: use 'millrace jobs --all' to list them");
   }
 
   private static void print(Stream<JobProgress> jobs, Session session) {

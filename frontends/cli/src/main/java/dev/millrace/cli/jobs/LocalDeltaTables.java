@@ -21,7 +21,7 @@ final class LocalDeltaTables {
   private final Map<Path, Optional<Path>> tablesByFolder = new HashMap<>();
 
   /// Returns the real path of the nearest table that contains a folder, or is that folder.
-  Optional<Path> around(Path folder) {
+  Optional<Path> enclosingTable(Path folder) {
     return tablesByFolder.computeIfAbsent(
         LocalInputs.real(folder),
         real -> {
@@ -46,7 +46,7 @@ final class LocalDeltaTables {
       List<String> roots = DeltaNames.enclosingFolders(label);
       if (label.endsWith(".parquet") && roots.stream().noneMatch(withLogs::contains)) {
         Optional.ofNullable(LocalInputs.real(path).getParent())
-            .flatMap(this::around)
+            .flatMap(this::enclosingTable)
             .ifPresent(table -> {
               throw MillraceException.invalid(
                   "%s: it is part of the Delta table '%2$s/', whose log would be ignored: use 'millrace sql' with a path that begins with '%2$s/'"

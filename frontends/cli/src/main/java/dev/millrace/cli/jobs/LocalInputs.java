@@ -85,7 +85,7 @@ final class LocalInputs {
   }
 
   private void skip(Path path, String why) {
-    session.remark(PathNames.shown(path) + ": " + why + ": skipped");
+    session.printNotice(PathNames.shown(path) + ": " + why + ": skipped");
   }
 
   /// Returns the files in a folder that was added, or an empty list for any other argument.

@@ -32,7 +32,7 @@ final class LogEcho implements AutoCloseable {
       reader.follow(sink, () -> !closed || session.jobs().progress(id).job().state().ended());
       reader.read(sink);
     } catch (MillraceException e) {
-      session.remark("--logs has stopped: " + e.getMessage());
+      session.printNotice("--logs has stopped: " + e.getMessage());
     }
   }
 

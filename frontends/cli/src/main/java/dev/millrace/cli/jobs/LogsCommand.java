@@ -53,7 +53,7 @@ public final class LogsCommand implements Command {
     if (arguments.flag("--follow")) {
       follow(new JobLogReader(session.jobs(), session.files(), id, task), session);
       session.flush();
-      session.jobs().progress(id).job().failure().ifPresent(session::remark);
+      session.jobs().progress(id).job().failure().ifPresent(session::printNotice);
       return;
     }
     Stream<Attempt> attempts = attempts(id, task, session);

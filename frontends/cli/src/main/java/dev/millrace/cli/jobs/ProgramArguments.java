@@ -4,7 +4,7 @@ import dev.millrace.base.Text;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.tool.KnownOptions;
-import dev.millrace.model.tool.KnownOptions.Given;
+import dev.millrace.model.tool.KnownOptions.GivenOption;
 import dev.millrace.model.tool.KnownOptions.Word;
 import dev.millrace.plugin.Option;
 import dev.millrace.plugin.Option.Use;
@@ -162,7 +162,7 @@ final class ProgramArguments {
     }
   }
 
-  private void note(Given given) {
+  private void note(GivenOption given) {
     if (lacking.isEmpty() && given.lacking()) {
       lacking = Optional.of(given.typed());
     }

@@ -8,7 +8,7 @@ import dev.millrace.cli.help.OptionLine;
 import dev.millrace.cli.help.PageText;
 import dev.millrace.cli.help.ProgramPage;
 import dev.millrace.model.InstructionInfo;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.plugin.Option;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ public final class ProgramPages {
       try {
         programs = session.jobs().instructions();
       } catch (MillraceException e) {
-        session.remark("plug-ins are not listed: " + e.getMessage());
+        session.printNotice("plug-ins are not listed: " + e.getMessage());
       }
     }
     return programs.stream().map(ProgramPages::page).toList();
@@ -73,7 +73,7 @@ public final class ProgramPages {
     if (mayHaveMore(session)) {
       return page(session.jobs().instruction(name));
     }
-    throw Missing.program(
+    throw NotFoundErrors.program(
         name, "", session.access().programs().stream().map(InstructionInfo::name).toList());
   }
 

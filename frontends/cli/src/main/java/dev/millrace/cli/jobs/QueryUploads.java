@@ -89,7 +89,7 @@ final class QueryUploads {
   /// Returns a path to the name's folder that leads through its table, unless the name has one.
   private Optional<String> folderInTable(StoredName name) {
     Path folder = LocalInputs.real(session.path(expand(name.folder())));
-    Path table = deltaTables.around(folder).orElse(null);
+    Path table = deltaTables.enclosingTable(folder).orElse(null);
     if (table == null) {
       return Optional.empty();
     }

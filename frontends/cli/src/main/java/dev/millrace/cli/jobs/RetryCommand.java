@@ -46,7 +46,7 @@ public final class RetryCommand implements Command {
       session.line("job " + ended.job().id() + " " + JobText.state(ended));
       JobSpec spec = ended.job().spec();
       if (spec.outputBucket().equals(BucketName.RESULTS)) {
-        session.remark(
+        session.printNotice(
             "get the result with 'millrace get %s/%s -o FILE'"
                 .formatted(BucketName.RESULTS, spec.outputKey()));
       }

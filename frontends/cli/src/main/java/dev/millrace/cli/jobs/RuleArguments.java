@@ -9,7 +9,7 @@ import dev.millrace.cli.command.SelectionOptions;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
-import dev.millrace.cli.command.Values;
+import dev.millrace.cli.command.ValueParser;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.api.JobJson;
 import dev.millrace.client.api.JsonObject;
@@ -131,8 +131,8 @@ final class RuleArguments {
           OF_PROGRAMS,
           "%s is part of the rule's program: to change it, specify the input and the program again");
     } else if (analyses && program.size() > 1) {
-      throw Values.wrong(
-          Values.WORD,
+      throw ValueParser.invalidValue(
+          ValueParser.WORD,
           program.get(1),
           "use 'millrace rules add NAME INPUT -o OUT analyse [--template T]'");
     }
@@ -188,9 +188,9 @@ final class RuleArguments {
   }
 
   private static Optional<RuleOperations.FindingDetail> findings(String word) {
-    return Values.oneOf(FINDINGS, word, "none", "link", "details").equals("none")
+    return ValueParser.oneOf(FINDINGS, word, "none", "link", "details").equals("none")
         ? Optional.empty()
-        : Optional.of(Values.constant(FINDINGS, word, RuleOperations.FindingDetail.values()));
+        : Optional.of(ValueParser.constant(FINDINGS, word, RuleOperations.FindingDetail.values()));
   }
 
   private static boolean isOn(Arguments arguments, String option, boolean present) {

@@ -91,7 +91,7 @@ public final class RulesCommand implements Command {
       case "wait" -> await(arguments.optionalWord(1), session);
       case "rm" -> {
         var _ = call(RuleOperations.REMOVE_RULE, arguments.word(1), session);
-        session.answer(
+        session.printResult(
             Map.of("removed", arguments.word(1)),
             "removed rule " + arguments.word(1) + "; its outputs were kept");
       }
@@ -100,7 +100,7 @@ public final class RulesCommand implements Command {
         print(all.rules(), session);
         for (var rule : all.others()) {
           String state = Printable.word(rule.state());
-          session.remark(
+          session.printNotice(
               "rule %s of %s reads %s and writes to %s (%s)"
                   .formatted(rule.name(), rule.owner(), rule.input(), rule.output(), state));
         }
@@ -132,7 +132,7 @@ public final class RulesCommand implements Command {
       some = call(RuleOperations.PRUNE_RULE, name, session);
       removed.addAll(some.outputs());
     } while (some.more());
-    session.answer(
+    session.printResult(
         Map.of("removed", removed),
         removed.isEmpty()
             ? "rule " + name + " has no orphans"
@@ -148,7 +148,7 @@ public final class RulesCommand implements Command {
       if (e.code().kind() != ErrorCode.Kind.USER) {
         throw e;
       }
-      session.remark("could not look for orphans: " + e.getMessage());
+      session.printNotice("could not look for orphans: " + e.getMessage());
       return Optional.empty();
     }
   }
@@ -167,21 +167,21 @@ public final class RulesCommand implements Command {
   private static void changed(String verb, RuleStatus answer, Session session) {
     RuleStatus rule = answer;
     if (!session.millrace().remote() && rule.state() == RuleState.WORKING) {
-      var _ = settle(Optional.empty(), session, false);
+      var _ = awaitIdle(Optional.empty(), session, false);
       rule = list(Optional.of(rule.name()), session).getFirst();
-      session.remark(
+      session.printNotice(
           "%s done, %s failed. No node is running, so new files won't be processed until you run 'millrace up' or 'millrace rules wait'"
               .formatted(rule.done(), rule.failed()));
     }
-    session.answer(rule, verb + " rule " + rule.name());
-    Stream.concat(rule.problem().stream(), rule.note().stream()).forEach(session::remark);
+    session.printResult(rule, verb + " rule " + rule.name());
+    Stream.concat(rule.problem().stream(), rule.note().stream()).forEach(session::printNotice);
   }
 
   /// Waits until no rule has work in progress. The rules aren't read atomically, and one rule can
   /// create work for another, so two consecutive polls must agree.
   ///
   /// @param quietTimes whether to also wait for pending quiet times to end
-  private static List<RuleStatus> settle(
+  private static List<RuleStatus> awaitIdle(
       Optional<String> name, Session session, boolean quietTimes) {
     List<RuleStatus> before = List.of();
     while (true) {
@@ -208,7 +208,7 @@ public final class RulesCommand implements Command {
   }
 
   private static void await(Optional<String> name, Session session) {
-    List<RuleStatus> rules = settle(name, session, true);
+    List<RuleStatus> rules = awaitIdle(name, session, true);
     print(rules, session);
     for (RuleStatus rule : rules) {
       if (rule.failed() + rule.waiting() + rule.running() > 0 || rule.problem().isPresent()) {
@@ -248,10 +248,10 @@ public final class RulesCommand implements Command {
                 rule.program()));
     rules.forEach(rule ->
         Stream.concat(rule.problem().stream(), rule.note().stream())
-            .forEach(text -> session.remark("rule " + rule.name() + ": " + text)));
+            .forEach(text -> session.printNotice("rule " + rule.name() + ": " + text)));
     if (!session.millrace().remote()
         && rules.stream().anyMatch(rule -> rule.state() == RuleState.WORKING)) {
-      session.remark(
+      session.printNotice(
           "no node is running, so files won't be processed until you run 'millrace up' or 'millrace rules wait'");
     }
   }
@@ -282,7 +282,7 @@ public final class RulesCommand implements Command {
       session.line(Printable.of("orphan: " + details.definition().outputFolder() + path));
     }
     if (!paths.isEmpty()) {
-      session.remark(
+      session.printNotice(
           "%sAn orphan is an output whose input was deleted, and may be all that remains of that file. To delete all orphans, run 'millrace rules prune %s'"
               .formatted(orphans.orElseThrow().more() ? "there are more orphans. " : "", name));
     }

@@ -95,8 +95,8 @@ public final class RunCommand implements Command {
     }
     ExecutableOptions executable = new ExecutableOptions(arguments);
     if (executable.given()) {
-      var running =
-          new Running(
+      var request =
+          new RunRequest(
               arguments,
               session.terminal().paths().expand(arguments.words()),
               executable.files(),
@@ -105,7 +105,7 @@ public final class RunCommand implements Command {
               false);
       JobOptions options = withScheduling(executable.options(TaskLimits.USUAL), arguments);
       var _ = executable.bareProgram(); // Fail before anything is uploaded.
-      run(running, () -> executable.program(session), options, session);
+      run(request, () -> executable.program(session), options, session);
       return;
     }
     executable.refuseWithoutCommand(List.of());
@@ -123,8 +123,8 @@ public final class RunCommand implements Command {
       throw noInput("; see 'millrace run " + instruction.name() + " --help'");
     }
     Arguments all = arguments.with(sorted.flags(), sorted.values());
-    var running =
-        new Running(
+    var request =
+        new RunRequest(
             all,
             session.terminal().paths().expand(sorted.inputs()),
             instruction.files(),
@@ -135,20 +135,20 @@ public final class RunCommand implements Command {
     var program =
         new Program.Instruction(
             instruction.name(),
-            programArguments(sorted.arguments(), running),
-            ExecutableOptions.commonSettings(all).withEach(running.each()));
+            programArguments(sorted.arguments(), request),
+            ExecutableOptions.commonSettings(all).withEach(request.each()));
     JobOptions options = withScheduling(new ExecutableOptions(all).ofInstruction(), all);
-    run(running, () -> program, options, session);
-    remarkOnFormat(program, running, session);
+    run(request, () -> program, options, session);
+    remarkOnFormat(program, request, session);
   }
 
   private static void remarkOnFormat(
-      Program.Instruction program, Running running, Session session) {
+      Program.Instruction program, RunRequest request, Session session) {
     if (program.name().equals("compress")
-        && !running.each()
-        && running.output().filter(name -> name.matches("(?is).*\\.t?gz")).isPresent()
+        && !request.each()
+        && request.output().filter(name -> name.matches("(?is).*\\.t?gz")).isPresent()
         && !namesFormat(program.arguments())) {
-      session.remark(
+      session.printNotice(
           "the output is zstd, although its name ends with gz: add --format gzip to get gzip");
     }
   }
@@ -159,10 +159,10 @@ public final class RunCommand implements Command {
 
   /// Returns the program's arguments, adding `--format tar.zst` if `archive` has no format and the
   /// output's name ends with `.tar.zst`.
-  private static List<String> programArguments(List<String> given, Running running) {
+  private static List<String> programArguments(List<String> given, RunRequest request) {
     boolean tar =
-        running.archives()
-            && running.output().filter(name -> name.endsWith(".tar.zst")).isPresent()
+        request.archives()
+            && request.output().filter(name -> name.endsWith(".tar.zst")).isPresent()
             && !namesFormat(given);
     return tar ? Stream.concat(Stream.of("--format", "tar.zst"), given.stream()).toList() : given;
   }
@@ -208,7 +208,7 @@ public final class RunCommand implements Command {
   ///
   /// @param files whether the program's result is a set of files
   /// @param choices program arguments of which the first input could be a misspelling
-  private record Running(
+  private record RunRequest(
       Arguments options,
       List<String> inputs,
       boolean files,
@@ -236,35 +236,38 @@ public final class RunCommand implements Command {
   ///
   /// @param program creates the program, and is called only after the inputs have been found
   private static void run(
-      Running running, Supplier<Program> program, JobOptions options, Session session) {
+      RunRequest runRequest, Supplier<Program> program, JobOptions options, Session session) {
     Optional<Path> localFolder =
-        running.each() ? EachOutputs.localFolder(running.output(), session) : Optional.empty();
-    if (localFolder.isEmpty() && (running.files() || running.each())) {
-      RunOutput.folder(running.output());
+        runRequest.each()
+            ? EachOutputs.localFolder(runRequest.output(), session)
+            : Optional.empty();
+    if (localFolder.isEmpty() && (runRequest.files() || runRequest.each())) {
+      RunOutput.folder(runRequest.output());
     }
-    check(running, session);
-    NoClobber.check(running.options(), running.output(), running.each(), session);
-    RunInputs inputs = new RunInputs(session, running.filter(), running.each());
-    inputs.check(running.inputs(), running.choices(), running.archives() && !running.each());
-    Optional<RowsFile> rows = running.rows().map(word -> RowsFile.read(word, session));
+    check(runRequest, session);
+    NoClobber.check(runRequest.options(), runRequest.output(), runRequest.each(), session);
+    RunInputs inputs = new RunInputs(session, runRequest.filter(), runRequest.each());
+    inputs.check(
+        runRequest.inputs(), runRequest.choices(), runRequest.archives() && !runRequest.each());
+    Optional<RowsFile> rows = runRequest.rows().map(word -> RowsFile.read(word, session));
     rows.ifPresent(
-        all -> inputs.checkRows(running.rows().orElseThrow(), ParameterRows.labels(all.rows())));
+        all -> inputs.checkRows(runRequest.rows().orElseThrow(), ParameterRows.labels(all.rows())));
     Optional<Program> early = localFolder.map(_ -> program.get()); // Needed to name the outputs.
     try (RunOutput sink =
         early.isPresent()
             ? EachOutputs.open(
                 localFolder.orElseThrow(),
                 early.get(),
-                running.files(),
-                running.has(RunArguments.PRUNE),
+                runRequest.files(),
+                runRequest.has(RunArguments.PRUNE),
                 inputs,
                 session)
-            : open(running, inputs, session)) {
+            : open(runRequest, inputs, session)) {
       Program ready = early.orElseGet(program);
       if (ready.isQuery()) {
         inputs.requireDeltaLogs();
       }
-      running.inputs().forEach(inputs::add);
+      runRequest.inputs().forEach(inputs::add);
       inputs.addLocalCompanions(ready.settings().companions());
       JobRequest request =
           new JobRequest(
@@ -273,36 +276,36 @@ public final class RunCommand implements Command {
               inputs.labels(),
               sink.published().map(ObjectName::bucket),
               sink.published().map(ObjectName::key),
-              NoClobber.apply(running.options(), options),
-              running.has("--fresh") ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED,
+              NoClobber.apply(runRequest.options(), options),
+              runRequest.has("--fresh") ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED,
               inputs.prefixes(),
               Optional.empty(),
-              running.each()
-                  ? new Orphans(running.has(RunArguments.PRUNE), inputs.localFolders())
+              runRequest.each()
+                  ? new Orphans(runRequest.has(RunArguments.PRUNE), inputs.localFolders())
                   : Orphans.KEEP);
       if (rows.isPresent()) {
         request = RowJobs.request(request, rows.get().rows(), session.files());
       }
-      boolean progress = running.has("--progress");
+      boolean progress = runRequest.has("--progress");
       new RunSubmission(
               session,
-              running.has(RunArguments.DETACH),
-              running.has("--json"),
+              runRequest.has(RunArguments.DETACH),
+              runRequest.has("--json"),
               progress,
-              running.has("--logs"),
+              runRequest.has("--logs"),
               rows)
           .run(request, sink);
     }
   }
 
-  private static RunOutput open(Running running, RunInputs inputs, Session session) {
-    running
+  private static RunOutput open(RunRequest request, RunInputs inputs, Session session) {
+    request
         .output()
         .filter(word -> !word.equals("-") && !word.startsWith(ObjectName.SCHEME))
         .ifPresent(word -> inputs.refuseAsOutput(session.path(word)));
     return NoClobber.apply(
-        running.options(),
-        RunOutput.open(running.output(), running.files() || running.each(), session));
+        request.options(),
+        RunOutput.open(request.output(), request.files() || request.each(), session));
   }
 
   private static JobOptions withScheduling(JobOptions options, Arguments arguments) {
@@ -316,41 +319,41 @@ public final class RunCommand implements Command {
         "no input given: specify files, mr://BUCKET/KEY, or - for standard input" + more);
   }
 
-  private static void check(Running running, Session session) {
-    Optional<String> output = running.output();
-    if (running.inputs().isEmpty() && running.rows().isEmpty()) {
+  private static void check(RunRequest request, Session session) {
+    Optional<String> output = request.output();
+    if (request.inputs().isEmpty() && request.rows().isEmpty()) {
       throw noInput("");
     }
-    if (!running.inputs().isEmpty() && running.rows().isPresent()) {
+    if (!request.inputs().isEmpty() && request.rows().isPresent()) {
       throw new UsageException(
           "--rows: it can't be combined with input files: remove '%s', or make it available to each task with --with or --ship"
-              .formatted(Text.printable(running.inputs().getFirst())));
+              .formatted(Text.printable(request.inputs().getFirst())));
     }
     boolean toStandardOutput = output.isEmpty() || output.get().equals("-");
-    if (running.has(RunArguments.DETACH)) {
-      running
+    if (request.has(RunArguments.DETACH)) {
+      request
           .options()
           .refuse(
               List.of("--logs"),
               "%s can't be combined with --detach: use 'millrace logs --follow ID'");
       checkDetached(output, session);
-    } else if (running.has("--json") && toStandardOutput) {
+    } else if (request.has("--json") && toStandardOutput) {
       throw new UsageException("with --json the result can't go to standard output: add -o OUT");
     }
-    if (running.inputs().stream().filter("-"::equals).count() > 1) {
+    if (request.inputs().stream().filter("-"::equals).count() > 1) {
       throw new UsageException("standard input is given twice: use '-' only once");
     }
-    if (running.has(RunArguments.PRUNE) && !running.each()) {
+    if (request.has(RunArguments.PRUNE) && !request.each()) {
       throw new UsageException(
           "option '--prune' works only with --each: add --each or remove the option");
     }
-    if (running.each() && running.inputs().contains("-")) {
+    if (request.each() && request.inputs().contains("-")) {
       throw new UsageException(
           "--each: standard input has no file name to use for the output: specify a file");
     }
-    if (!toStandardOutput && !running.each()) { // --each checks its outputs separately.
-      for (String input : running.rows().map(List::of).orElse(running.inputs())) {
-        if (same(input, output.get(), running.filter(), session)) {
+    if (!toStandardOutput && !request.each()) { // --each checks its outputs separately.
+      for (String input : request.rows().map(List::of).orElse(request.inputs())) {
+        if (same(input, output.get(), request.filter(), session)) {
           throw new UsageException(
               "'"
                   + Text.printable(input)

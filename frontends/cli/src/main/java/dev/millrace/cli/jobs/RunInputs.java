@@ -12,7 +12,7 @@ import dev.millrace.base.SpellingSuggestion;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Parallel;
-import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectedObjects;
 import dev.millrace.cli.command.SelectionOptions;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.StoredListing;
@@ -77,7 +77,7 @@ public final class RunInputs {
 
   /// Whether any input is uploaded before the job is submitted. If so, stored inputs are looked up
   /// here, so that a mistyped name doesn't waste an upload. Otherwise only the node looks them up.
-  private boolean sends;
+  private boolean hasUploads;
 
   /// Whether the labels become paths in an archive, which can't have drive letters.
   private boolean archives;
@@ -113,7 +113,7 @@ public final class RunInputs {
     archives = emptyFolders;
     for (int i = 0; i < words.size(); i++) {
       String word = words.get(i);
-      sends |= !word.startsWith(ObjectName.SCHEME);
+      hasUploads |= !word.startsWith(ObjectName.SCHEME);
       if (!local(word)) {
         continue;
       }
@@ -123,10 +123,10 @@ public final class RunInputs {
         continue;
       }
       try {
-        local.addFile(look(word).path());
+        local.addFile(requireReadableFile(word).path());
       } catch (MillraceException e) {
         if (i == 0 && e.code() == ErrorCode.NO_SUCH_FILE && !choices.isEmpty()) {
-          throw neither(word, choices, e);
+          throw unknownInputError(word, choices, e);
         }
         throw e;
       }
@@ -151,9 +151,9 @@ public final class RunInputs {
     InputNames all = new InputNames();
     rows.forEach(label -> all.add(label, label));
     for (String word : checked) {
-      Selected stored =
+      SelectedObjects stored =
           word.startsWith(ObjectName.SCHEME)
-              ? Selected.of(files, ObjectName.parse(word), options, false)
+              ? SelectedObjects.of(files, ObjectName.parse(word), options, false)
               : null;
       if (stored != null && !stored.selection().single()) {
         KeySelection selection = stored.selection();
@@ -213,7 +213,7 @@ public final class RunInputs {
               : local.under(word).stream().map(LocalTree.Found.File::key);
       for (String label : named.flatMap(it -> companions.of(it).stream()).toList()) {
         if (SpecialFiles.isFile(session.path(folder + label)) && known.add(label)) {
-          take(store(folder + label), label);
+          addInput(store(folder + label), label);
         }
       }
     }
@@ -223,7 +223,7 @@ public final class RunInputs {
     return each ? word.substring(word.lastIndexOf('/') + 1) : word;
   }
 
-  private static MillraceException neither(
+  private static MillraceException unknownInputError(
       String word, List<String> choices, MillraceException cause) {
     return new MillraceException(
         ErrorCode.NO_SUCH_FILE,
@@ -241,7 +241,7 @@ public final class RunInputs {
     return !word.equals("-") && !word.startsWith(ObjectName.SCHEME);
   }
 
-  private LocalFile look(String word) {
+  private LocalFile requireReadableFile(String word) {
     if (RawText.isIn(word)) {
       throw MillraceException.invalid(
           "%s: its name is not valid UTF-8, so it can't be recorded as an input: rename it, or pipe it to standard input with '-'"
@@ -270,10 +270,10 @@ public final class RunInputs {
   void add(String word) {
     if (word.startsWith(ObjectName.SCHEME)) {
       ObjectName name = ObjectName.parse(word);
-      Selected selected = Selected.of(files, name, options, false);
+      SelectedObjects selected = SelectedObjects.of(files, name, options, false);
       if (selected.selection().single()) {
         ObjectRef current = name.ref(Optional.empty());
-        take(sends ? files.stat(current).ref() : current, label(word));
+        addInput(hasUploads ? files.stat(current).ref() : current, label(word));
       } else {
         prefixes.add(prefix(selected));
       }
@@ -282,7 +282,7 @@ public final class RunInputs {
     try (Progress progress = session.progress("store", false)) {
       if (local.under(word).isEmpty()) {
         ObjectInfo stored = word.equals("-") ? storeInput(progress) : storeFile(word, progress);
-        take(stored.ref(), label(word));
+        addInput(stored.ref(), label(word));
       } else {
         addFolder(word, progress);
       }
@@ -304,11 +304,11 @@ public final class RunInputs {
       parallel.finish();
     }
     String head = each ? "" : word.endsWith("/") ? word : word + "/";
-    found.forEach(one -> take(Objects.requireNonNull(stored.get(one.key())), head + one.key()));
+    found.forEach(one -> addInput(Objects.requireNonNull(stored.get(one.key())), head + one.key()));
     if (!local.emptyUnder(word).isEmpty()) {
       var marker = Files.PutRequest.of(BucketName.INPUTS, new ObjectKey("folder-" + nonce()));
       ObjectRef empty = files.put(marker, InputStream.nullInputStream()).ref();
-      local.emptyUnder(word).forEach(path -> take(empty, head + path));
+      local.emptyUnder(word).forEach(path -> addInput(empty, head + path));
     }
   }
 
@@ -320,7 +320,7 @@ public final class RunInputs {
   }
 
   // The node finds the objects, so the request stays small for any number of them.
-  private PrefixInput prefix(Selected selected) {
+  private PrefixInput prefix(SelectedObjects selected) {
     KeySelection selection = selected.selection();
     return new PrefixInput(
         refs.size(),
@@ -330,7 +330,7 @@ public final class RunInputs {
         selection.wildcards() || options.filtered() ? Optional.of(selection) : Optional.empty());
   }
 
-  private void take(ObjectRef ref, String label) {
+  private void addInput(ObjectRef ref, String label) {
     refs.add(ref);
     labels.add(archives ? session.terminal().paths().withoutDrive(label) : label);
   }
@@ -345,7 +345,7 @@ public final class RunInputs {
   }
 
   private ObjectInfo storeFile(String word, Progress progress) {
-    LocalFile file = look(word);
+    LocalFile file = requireReadableFile(word);
     long total = file.expectedBytes().orElse(-1L);
     return store(file, bytes -> progress.at(bytes, total, ""));
   }
@@ -369,7 +369,7 @@ public final class RunInputs {
     FileTime changed = file.modified();
     Object identity = file.identity();
     if (!file.regular()) {
-      return CopyKey.of("stream-" + nonce(), file.path());
+      return UploadedInputKey.of("stream-" + nonce(), file.path());
     }
     Path path;
     try {
@@ -391,7 +391,7 @@ public final class RunInputs {
     String state = "\0" + file.sizeBytes() + " " + file.modified() + " " + changed + " " + identity;
     digest.update(state.getBytes(UTF_8));
     String id = Text.hex(digest.digest());
-    return CopyKey.of(settled ? id : id + "-" + nonce(), path);
+    return UploadedInputKey.of(settled ? id : id + "-" + nonce(), path);
   }
 
   private static String nonce() {

@@ -19,15 +19,16 @@ final class RunNotices {
   static void atStart(Program asked, JobInfo job, Session session) {
     job.reusedFrom()
         .ifPresent(from ->
-            session.remark("reused the result of job " + from + ": use --fresh to recompute it"));
+            session.printNotice(
+                "reused the result of job " + from + ": use --fresh to recompute it"));
     job.provenance()
         .flatMap(Provenance::tookFrom)
         .ifPresent(from ->
-            session.remark(
+            session.printNotice(
                 "reused the results of job %s for unchanged inputs: use --fresh to recompute them"
                     .formatted(from)));
     if (isAuto(asked) && !isAuto(job.spec().program())) {
-      session.remark(
+      session.printNotice(
           "all inputs are split at line breaks until you run 'millrace upgrade finish': add --split whole if your data isn't line-based");
     }
   }
@@ -41,14 +42,14 @@ final class RunNotices {
         && (request.inputs().size() > 1
             || (!request.prefixes().isEmpty()
                 && session.jobs().explain(job.id(), 1).inputCount() > 1))) {
-      session.remark(
+      session.printNotice(
           "compress joins its inputs into one stream and discards their names: use 'run archive' to keep the files separate, or --each to compress them individually");
     }
   }
 
   /// Prints the job's notes that haven't been printed yet, such as how its inputs were split.
   static void notes(JobProgress job, List<String> printed, Session session) {
-    job.notes().stream().filter(note -> !printed.contains(note)).forEach(session::remark);
+    job.notes().stream().filter(note -> !printed.contains(note)).forEach(session::printNotice);
   }
 
   private static boolean isAuto(Program program) {

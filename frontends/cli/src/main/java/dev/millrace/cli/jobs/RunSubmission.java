@@ -72,7 +72,7 @@ final class RunSubmission {
   /// Runs the batches in order. A failed job doesn't stop the later ones. A local folder receives
   /// the outputs of all jobs after the last one.
   private void runAll(List<JobRequest> batches, RunOutput sink) {
-    session.remark(
+    session.printNotice(
         "there are too many inputs for one job, so they were divided among "
             + batches.size()
             + " jobs");
@@ -86,7 +86,7 @@ final class RunSubmission {
         if (e.code() != ErrorCode.JOB_FAILED) {
           throw e;
         }
-        session.remark(String.valueOf(e.getMessage()));
+        session.printNotice(String.valueOf(e.getMessage()));
         FailureLog.print(e, session.terminal());
         if (sink instanceof EachOutputs local) {
           local.jobFailed();
@@ -110,7 +110,7 @@ final class RunSubmission {
   /// which inputs are gone, and it fits into one job once its outputs are up to date.
   private void prune(JobRequest whole, RunOutput sink) {
     if (detach) {
-      session.remark(
+      session.printNotice(
           "--prune hasn't removed anything yet: run the command again after these jobs finish");
     } else if (!(sink instanceof EachOutputs)) {
       JobRequest rest = whole.with(whole.program(), JobRequest.Reuse.ALLOWED);
@@ -148,7 +148,7 @@ final class RunSubmission {
     JobProgress ended = jobs.progress(id);
     RunNotices.notes(ended, begun.notes(), session);
     if (volunteers) {
-      ended.volunteers().ifPresent(work -> session.remark(work.describe()));
+      ended.volunteers().ifPresent(work -> session.printNotice(work.describe()));
     }
     return ended;
   }
@@ -163,7 +163,8 @@ final class RunSubmission {
     return session
         .terminal()
         .interrupts()
-        .insteadOfNext(() -> session.interject("cancel job " + id + "? Press Ctrl-C again"));
+        .insteadOfNext(
+            () -> session.printAboveProgress("cancel job " + id + "? Press Ctrl-C again"));
   }
 
   private void follow(JobId id, RunOutput sink) {
@@ -188,7 +189,8 @@ final class RunSubmission {
             && e instanceof MillraceException failure
             && failure.code().isOutage()) {
           // The job survives the outage that has stopped this command.
-          session.remark("job " + id + ": it was not cancelled: see 'millrace job " + id + "'");
+          session.printNotice(
+              "job " + id + ": it was not cancelled: see 'millrace job " + id + "'");
         } else {
           // Nobody is waiting for the result any more. This has no effect on a job that has ended.
           JobWatch.cancel(jobs, id, session);

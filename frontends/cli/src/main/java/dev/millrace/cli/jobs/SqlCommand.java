@@ -7,7 +7,7 @@ import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
-import dev.millrace.cli.command.Values;
+import dev.millrace.cli.command.ValueParser;
 import dev.millrace.cli.local.LocalErrors;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Table;
@@ -148,7 +148,7 @@ public final class SqlCommand implements Command {
       return ResultFormat.CSV;
     }
     if (output.isPresent() && named.isEmpty()) {
-      throw Values.wrong(
+      throw ValueParser.invalidValue(
           "-o",
           output.get(),
           "unknown output format: end the name with .parquet, .csv, .tsv, .json or .jsonl");
@@ -175,7 +175,7 @@ public final class SqlCommand implements Command {
           .decode(ByteBuffer.wrap(in.readNBytes(4 * QueryText.MAX_CHARS)))
           .toString();
     } catch (CharacterCodingException e) {
-      throw Values.wrong("--file", file.get(), "not valid UTF-8: save it as UTF-8");
+      throw ValueParser.invalidValue("--file", file.get(), "not valid UTF-8: save it as UTF-8");
     } catch (IOException e) {
       throw LocalErrors.reading(path, e);
     }

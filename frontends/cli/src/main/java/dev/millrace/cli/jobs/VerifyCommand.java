@@ -57,20 +57,20 @@ public final class VerifyCommand implements Command {
       throw MillraceException.invalid(
           "--replace: only the current version can be replaced: omit --version");
     }
-    Answer answer = Answer.find(arguments, session);
-    Explanation from = answer.explain(session, 0);
+    JobResultFile resultFile = JobResultFile.find(arguments, session);
+    Explanation from = resultFile.explain(session, 0);
     Optional<Provenance> recorded = from.computed().provenance();
-    Optional<String> file = file(answer, from.job());
+    Optional<String> file = file(resultFile, from.job());
     Files files = session.files();
-    JobInfo again = runAgain(answer, session);
+    JobInfo again = runAgain(resultFile, session);
     String before;
     Optional<String> now;
     int replaced;
     try {
-      before = sha256(files, answer.version().ref(), session);
+      before = sha256(files, resultFile.version().ref(), session);
       ObjectRef made = temporary(again, file);
       now = Failures.emptyOn(ErrorCode.NO_SUCH_KEY, () -> sha256(files, made, session));
-      replaced = replace ? replace(answer, from.job(), again, files) : 0;
+      replaced = replace ? replace(resultFile, from.job(), again, files) : 0;
     } finally {
       remove(again, files);
     }
@@ -82,18 +82,18 @@ public final class VerifyCommand implements Command {
         recorded.isPresent()
             && again.provenance().isPresent()
             && !recorded.get().program().equals(again.provenance().get().program());
-    String name = answer.version().bucket() + "/" + answer.version().key();
-    Map<String, @Nullable Object> fields = JsonViews.ref(answer.version().ref());
+    String name = resultFile.version().bucket() + "/" + resultFile.version().key();
+    Map<String, @Nullable Object> fields = JsonViews.ref(resultFile.version().ref());
     fields.put("equal", equal);
     fields.put("sha256", before);
     fields.put("sha256Again", now.orElse(null));
-    fields.put("job", answer.job().toString());
+    fields.put("job", resultFile.job().toString());
     fields.put("jobAgain", again.id().toString());
     fields.put("programChanged", changed);
     if (replace) {
       fields.put("replaced", replaced);
     }
-    session.answer(
+    session.printResult(
         fields,
         Printable.of(name)
             + (equal
@@ -108,17 +108,18 @@ public final class VerifyCommand implements Command {
   /// place. A file that something else has replaced is left alone.
   ///
   /// @return the number of files replaced
-  private static int replace(Answer answer, JobInfo job, JobInfo again, Files files) {
+  private static int replace(JobResultFile resultFile, JobInfo job, JobInfo again, Files files) {
     if (again.files().isEmpty()) {
-      ObjectRef target = ObjectRef.current(answer.version().bucket(), answer.version().key());
-      return replace(temporary(again, Optional.empty()), target, answer.job(), files) ? 1 : 0;
+      ObjectRef target =
+          ObjectRef.current(resultFile.version().bucket(), resultFile.version().key());
+      return replace(temporary(again, Optional.empty()), target, resultFile.job(), files) ? 1 : 0;
     }
     int replaced = 0;
     for (ObjectRef source : filesOf(again, files)) {
       String name = source.key().value().substring(again.spec().outputKey().value().length());
       var key = new ObjectKey(job.spec().outputKey() + name);
       ObjectRef target = ObjectRef.current(job.spec().outputBucket(), key);
-      replaced += replace(source, target, answer.job(), files) ? 1 : 0;
+      replaced += replace(source, target, resultFile.job(), files) ? 1 : 0;
     }
     return replaced;
   }
@@ -134,19 +135,19 @@ public final class VerifyCommand implements Command {
   }
 
   /// Returns the file's path within its job's result, or empty if the result is a single object.
-  private static Optional<String> file(Answer answer, JobInfo job) {
+  private static Optional<String> file(JobResultFile resultFile, JobInfo job) {
     if (job.files().isEmpty() && !job.spec().program().settings().each()) {
       return Optional.empty();
     }
     String folder = job.spec().outputKey() + "/";
-    String key = answer.version().key().value();
-    if (answer.version().bucket().equals(job.spec().outputBucket()) && key.startsWith(folder)) {
+    String key = resultFile.version().key().value();
+    if (resultFile.version().bucket().equals(job.spec().outputBucket()) && key.startsWith(folder)) {
       return Optional.of(key.substring(folder.length()));
     }
     throw MillraceException.invalid(
         "%s: it is a copy of one of the files that job %s made: verify that one, under mr://%s"
             .formatted(
-                Text.printable(answer.version().bucket() + "/" + key),
+                Text.printable(resultFile.version().bucket() + "/" + key),
                 job.id(),
                 Text.printable(job.spec().outputBucket() + "/" + folder)));
   }
@@ -173,13 +174,13 @@ public final class VerifyCommand implements Command {
         .toList();
   }
 
-  private static JobInfo runAgain(Answer answer, Session session) {
+  private static JobInfo runAgain(JobResultFile resultFile, Session session) {
     Jobs jobs = session.jobs();
     JobProgress started;
     try {
-      started = jobs.again(answer.job());
+      started = jobs.again(resultFile.job());
     } catch (MillraceException e) {
-      throw e.code() == ErrorCode.NO_SUCH_JOB ? answer.forgotten(e) : e;
+      throw e.code() == ErrorCode.NO_SUCH_JOB ? resultFile.forgotten(e) : e;
     }
     RunNotices.notes(started, List.of(), session);
     JobId id = started.job().id();

@@ -109,7 +109,7 @@ final class WorkflowRuns {
             .filter(result -> job.state() == JobState.SUCCEEDED && result.exitStatus() != 0)
             .map(result -> "exit " + result.exitStatus())
             .orElse(JobText.state(step)),
-        attempt.map(one -> session.named("node " + one.node().brief())).orElse("-"),
+        attempt.map(one -> session.addMachineNames("node " + one.node().brief())).orElse("-"),
         attempt.map(one -> Printable.duration(one.elapsedMillis())).orElse("-"),
         cpuMillis == 0 ? "-" : Printable.duration(cpuMillis),
         memoryBytes == 0 ? "-" : ByteUnits.format(memoryBytes),

@@ -93,7 +93,7 @@ final class WrittenFiles {
   }
 
   private void warn(String verb, Exception cause) {
-    session.remark(
+    session.printNotice(
         "%s: the output manifest can't be %s (%s): remove outdated files from %s yourself"
             .formatted(PathNames.shown(list), verb, cause.getMessage(), PathNames.shown(folder)));
   }
@@ -126,7 +126,7 @@ final class WrittenFiles {
     if (!SpecialFiles.isFile(place)
         || !LocalInputs.real(place).equals(place)
         || !FileDigest.md5(LocalFile.at(place), session.stop()).equals(file.md5())) {
-      session.remark(
+      session.printNotice(
           Printable.of(PathNames.shown(place))
               + ": it is no longer an output, but was kept because it has been modified");
       return false;

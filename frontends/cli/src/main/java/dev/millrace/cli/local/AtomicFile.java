@@ -28,7 +28,7 @@ public final class AtomicFile implements AutoCloseable {
   private final @Nullable Path temporary;
   private final FileAttributes attributes;
   private final FileChannel channel;
-  private final EarlySync sync;
+  private final BackgroundSyncWriter sync;
   private boolean ended;
 
   private AtomicFile(
@@ -37,7 +37,7 @@ public final class AtomicFile implements AutoCloseable {
     this.temporary = temporary;
     this.channel = channel;
     this.attributes = attributes;
-    this.sync = new EarlySync(channel, temporary != null, attributes.sparse());
+    this.sync = new BackgroundSyncWriter(channel, temporary != null, attributes.sparse());
   }
 
   /// Starts writing a file. Fails with ACCESS_DENIED, READ_ONLY or DISK_FULL; with NO_SUCH_FILE if

@@ -15,7 +15,7 @@ public final class DataFolderGuard {
   /// @throws MillraceException INVALID_ARGUMENT
   public static void require(Path path) {
     if (!SpecialFiles.isDescriptor(path)) {
-      require(path, new DataFolders().around(path));
+      require(path, new DataFolders().findEnclosing(path));
     }
   }
 
@@ -24,7 +24,7 @@ public final class DataFolderGuard {
   ///
   /// @throws MillraceException INVALID_ARGUMENT
   public static void requireName(Path path) {
-    require(path, new DataFolders().around(PartFiles.folder(path)));
+    require(path, new DataFolders().findEnclosing(PartFiles.folder(path)));
   }
 
   static void require(Path path, Optional<DataFolders.Found> around) {

@@ -31,7 +31,7 @@ public final class KeyFolder {
 
   /// Creates the folder when it is missing.
   public KeyFolder(Path root) {
-    DataFolderGuard.require(root, data.around(root));
+    DataFolderGuard.require(root, data.findEnclosing(root));
     try {
       if (Files.exists(root) && !Files.isDirectory(root)) {
         throw MillraceException.invalid(
@@ -170,7 +170,7 @@ public final class KeyFolder {
           }
           Files.createDirectory(folder);
         }
-        DataFolderGuard.require(folder, data.around(folder));
+        DataFolderGuard.require(folder, data.findEnclosing(folder));
       } catch (IOException e) {
         throw LocalErrors.writing(folder, e);
       }

@@ -146,7 +146,7 @@ public record LocalFile(
   }
 
   /// Sets the stored time and mode. Fails with ACCESS_DENIED or NO_SUCH_FILE.
-  public void become(FileAttributes attributes) {
+  public void applyAttributes(FileAttributes attributes) {
     try {
       if (kind == Kind.LINK) {
         SymbolicLink.time(path, attributes);

@@ -102,7 +102,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     this.links = links;
     this.filter = filter;
     this.begin = begin;
-    DataFolderGuard.require(root, data.around(root));
+    DataFolderGuard.require(root, data.findEnclosing(root));
     try {
       leftOut = identity(home);
       BasicFileAttributes attributes = Files.readAttributes(root, BasicFileAttributes.class);
@@ -169,7 +169,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     ExternalSort<Name> sort = new ExternalSort<>(ORDER, NAMES);
     try (DirectoryStream<Path> children = Files.newDirectoryStream(folder.path())) {
       for (Path child : children) {
-        if (meant(folder, child)) {
+        if (matchesFilter(folder, child)) {
           Entry entry = look(folder, child);
           sort.add(new Name(entry.sortName(), PathNames.rawLastName(child), entry));
         }
@@ -201,7 +201,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
 
   // Whether the filter includes this entry. It is checked first, so that an excluded entry that is
   // unreadable isn't a failure.
-  private boolean meant(Folder folder, Path child) {
+  private boolean matchesFilter(Folder folder, Path child) {
     if (filter.equals(KeyFilter.ALL)) {
       return true;
     }
@@ -250,7 +250,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
       }
       if ((junction || attributes.isSymbolicLink()) && links == SymlinkMode.FOLLOW) {
         attributes = FileModes.read(child);
-        entered = data.around(child);
+        entered = data.findEnclosing(child);
       }
     } catch (IOException e) {
       return new Entry(name, new Found.Failed(unreadable(child, e)), null);

@@ -27,7 +27,7 @@ public final class DownCommand implements Command {
                   .formatted(session.home(), unit));
         });
     supervision.stop(processes);
-    session.answer(
+    session.printResult(
         Map.of("stopped", processes.stream().map(HomeProcess::pid).toList()),
         processes.isEmpty()
             ? StatusCommand.nothingRuns(session)

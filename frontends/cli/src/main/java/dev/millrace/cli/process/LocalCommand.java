@@ -8,7 +8,7 @@ import dev.millrace.cli.command.Supervision;
 import dev.millrace.cli.command.Supervision.LocalNode;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
-import dev.millrace.cli.command.Values;
+import dev.millrace.cli.command.ValueParser;
 import dev.millrace.cli.show.Table;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.model.cluster.Role;
@@ -46,7 +46,7 @@ public final class LocalCommand implements Command {
 
   @Override
   public void run(Arguments arguments, Session session) {
-    int nodes = Values.count("nodes", arguments.word(0), MAX_NODES);
+    int nodes = ValueParser.count("nodes", arguments.word(0), MAX_NODES);
     int machines = arguments.count("--machines", nodes).orElse(nodes);
     int masters =
         arguments
@@ -68,7 +68,7 @@ public final class LocalCommand implements Command {
     session
         .access()
         .supervision()
-        .local(request, session.terminal(), session::remark, ready -> show(ready, session));
+        .local(request, session.terminal(), session::printNotice, ready -> show(ready, session));
   }
 
   private static void show(List<LocalNode> nodes, Session session) {
@@ -86,7 +86,7 @@ public final class LocalCommand implements Command {
             node.home());
       }
       table.print(session.out());
-      firstRunLink(nodes.getFirst(), session).ifPresent(session::remark);
+      firstRunLink(nodes.getFirst(), session).ifPresent(session::printNotice);
       session.line("ready");
     }
     session.flush();

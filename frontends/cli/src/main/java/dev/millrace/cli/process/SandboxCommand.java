@@ -51,7 +51,7 @@ public final class SandboxCommand implements Command {
           });
       if (!changes) {
         // The home of a worker may have no access to the policy.
-        session.answer(
+        session.printResult(
             new Accepted(level), "accepted the sandbox level '" + level.label() + "' on this node");
         return;
       }
@@ -60,7 +60,7 @@ public final class SandboxCommand implements Command {
         changes
             ? session.millrace().call(SandboxOperations.SET_POLICY, change)
             : session.millrace().call(SandboxOperations.GET_POLICY, Operation.NONE);
-    session.answer(
+    session.printResult(
         state,
         "minimum level        "
             + state.minimum().label()

@@ -78,10 +78,10 @@ public final class SetupCommand implements Command {
     service.prepare();
     new AppArmorProfile(root(session), tools(session))
         .offer(arguments.flag("--apparmor"))
-        .ifPresent(session::remark);
+        .ifPresent(session::printNotice);
     new FusermountProfile(root(session), tools(session))
         .offer(arguments.flag("--apparmor"), service.home())
-        .ifPresent(session::remark);
+        .ifPresent(session::printNotice);
     service.stop();
     Supervision supervision = session.access().supervision();
     supervision.stop(supervision.processes(service.home()));
@@ -205,7 +205,7 @@ public final class SetupCommand implements Command {
           .distinct()
           .forEach(person ->
               lines.add(
-                  service.admit(person, api.get())
+                  service.connectUserToNode(person, api.get())
                       ? "Commands run by the user '%s' now use this node, with administrator permissions."
                           .formatted(person)
                       : "The user '%s' already has a different home, which was not changed. Use 'millrace login' to connect to this node."
@@ -221,7 +221,7 @@ public final class SetupCommand implements Command {
     fields.put("home", service.home().toString());
     fields.put("api", api.map(URI::toString).orElse(null));
     fields.put("token", token.orElse(null));
-    session.answer(fields, String.join("\n", lines));
+    session.printResult(fields, String.join("\n", lines));
   }
 
   private static MillraceException refused(String why, String remedy) {

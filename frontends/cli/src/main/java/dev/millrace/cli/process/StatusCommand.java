@@ -55,7 +55,7 @@ public final class StatusCommand implements Command {
               ? destination(session)
               : nothingRuns(session) + ": start a node with 'millrace up --detach'");
     }
-    session.answer(
+    session.printResult(
         Map.of(
             "home",
             home.toString(),

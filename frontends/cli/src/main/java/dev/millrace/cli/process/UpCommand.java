@@ -8,7 +8,7 @@ import dev.millrace.cli.command.Passwords;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
-import dev.millrace.cli.command.Values;
+import dev.millrace.cli.command.ValueParser;
 import dev.millrace.model.cluster.Role;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -109,7 +109,7 @@ public final class UpCommand implements Command {
     Map<String, String> labels = pairs(arguments, "--label", "label");
     labels.forEach((key, value) -> {
       if (!key.matches(LABEL_WORD) || !value.matches(LABEL_WORD)) {
-        throw Values.wrong(
+        throw ValueParser.invalidValue(
             "label",
             key + "=" + value,
             "invalid label: the name and value must each have 1 to 63 letters, digits, '.', '_' or '-', and start with a letter or digit");
@@ -133,9 +133,9 @@ public final class UpCommand implements Command {
 
   private static int port(String text) {
     String remedy = "invalid port: use a number from 0 to " + LAST_PORT;
-    int port = Values.parse("port", text, Integer::valueOf, remedy);
+    int port = ValueParser.parse("port", text, Integer::valueOf, remedy);
     if (port < 0 || port > LAST_PORT) {
-      throw Values.wrong("port", text, remedy);
+      throw ValueParser.invalidValue("port", text, remedy);
     }
     return port;
   }

@@ -19,7 +19,8 @@ public final class VersionCommand implements Command {
     String commit = System.getProperty("millrace.commit");
     fields.put("commit", commit);
     String origin = commit == null ? "" : ", commit " + commit;
-    session.answer(fields, "millrace " + version + " (Java " + Runtime.version() + origin + ")");
+    session.printResult(
+        fields, "millrace " + version + " (Java " + Runtime.version() + origin + ")");
   }
 
   /// The version of this program.

@@ -51,8 +51,8 @@ public final class VolunteerCommand implements Command {
     } catch (MillraceException e) {
       throw UsageException.ofProgram(String.valueOf(e.getMessage()));
     }
-    session.access().volunteer(request, session::remark, session.terminal());
-    session.remark("stopped; its tasks were handed back");
+    session.access().volunteer(request, session::printNotice, session.terminal());
+    session.printNotice("stopped; its tasks were handed back");
   }
 
   private static NodeAccess.VolunteerRequest request(Arguments arguments, Session session) {

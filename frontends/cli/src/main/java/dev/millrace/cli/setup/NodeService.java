@@ -229,7 +229,7 @@ public final class NodeService {
   /// Points a user's commands at this node, unless the user already has a home of their own.
   ///
   /// @return whether the user's commands now go to this node
-  public boolean admit(String person, URI api) {
+  public boolean connectUserToNode(String person, URI api) {
     String[] account = tools.run(List.of("getent", "passwd", person)).output().split(":", -1);
     if (account.length < 6) {
       return false;

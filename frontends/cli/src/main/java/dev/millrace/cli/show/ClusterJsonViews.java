@@ -25,7 +25,7 @@ public final class ClusterJsonViews {
   private ClusterJsonViews() {}
 
   /// Describes a standalone node, with the same fields that scripts get for a cluster node.
-  public static Map<String, @Nullable Object> alone(NodeInfo node, String version) {
+  public static Map<String, @Nullable Object> standaloneNode(NodeInfo node, String version) {
     Map<String, @Nullable Object> fields = JsonViews.node(node);
     fields.put("machine", node.host());
     fields.put("labels", Map.of());
@@ -131,14 +131,14 @@ public final class ClusterJsonViews {
     fields.put("damaged", usage.damagedChunks());
   }
 
-  public static Map<String, Object> master(MasterStatus seat) {
+  public static Map<String, Object> master(MasterStatus voter) {
     Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("id", seat.master().id().node().toString());
-    fields.put("incarnation", seat.master().id().incarnation());
-    fields.put("state", ClusterText.state(seat));
-    fields.put("raft", seat.master().raft().toString());
-    fields.put("leader", seat.leads());
-    fields.put("lag", seat.missingEntries());
+    fields.put("id", voter.master().id().node().toString());
+    fields.put("incarnation", voter.master().id().incarnation());
+    fields.put("state", ClusterText.state(voter));
+    fields.put("raft", voter.master().raft().toString());
+    fields.put("leader", voter.leads());
+    fields.put("lag", voter.missingEntries());
     return fields;
   }
 

@@ -85,16 +85,16 @@ public final class ClusterText {
   public static Table masters(ClusterStatus status) {
     Table table = new Table("NODE", "STATE", "MACHINE", "ADDRESS", ">INCARNATION", ">LAG");
     for (Member member : status.members()) {
-      MasterStatus seat = status.seat(member.id()).orElse(null);
-      if (seat != null) {
-        Master master = seat.master();
+      MasterStatus voter = status.seat(member.id()).orElse(null);
+      if (voter != null) {
+        Master master = voter.master();
         table.row(
             member.id().brief(),
-            state(seat),
+            state(voter),
             member.machine(),
             master.raft(),
             master.id().incarnation(),
-            seat.missingEntries());
+            voter.missingEntries());
       } else if (member.has(Role.MASTER)) {
         String state = member.liveness() == Liveness.OPEN ? "joining" : member.state();
         table.row(member.id().brief(), state, member.machine(), UNKNOWN, UNKNOWN, UNKNOWN);
@@ -103,8 +103,8 @@ public final class ClusterText {
     return table;
   }
 
-  static String state(MasterStatus seat) {
-    return seat.leads() ? "leader" : seat.answers() ? "follower" : "silent";
+  static String state(MasterStatus voter) {
+    return voter.leads() ? "leader" : voter.answers() ? "follower" : "silent";
   }
 
   /// The ledger in one line.

@@ -49,7 +49,7 @@ final class DockerCommands {
   }
 
   /// Runs a call, and returns its exit status.
-  int run(Call call) {
+  int run(StandInCall call) {
     ToolOptions.Parsed global = GLOBAL.parseLeading(call.arguments());
     List<String> words = global.words();
     if (global.flag("--version")) {
@@ -108,7 +108,7 @@ final class DockerCommands {
   }
 
   /// Handles every container that exists, and then fails if one doesn't.
-  private void forEach(List<String> names, Call call, Consumer<Container> action) {
+  private void forEach(List<String> names, StandInCall call, Consumer<Container> action) {
     List<String> unknown = new ArrayList<>();
     for (String name : names) {
       containers
@@ -120,7 +120,7 @@ final class DockerCommands {
     }
   }
 
-  private void stop(ToolOptions.Parsed parsed, int status, Call call) {
+  private void stop(ToolOptions.Parsed parsed, int status, StandInCall call) {
     forEach(parsed.words(), call, container -> stopAndWait(container, status));
   }
 
@@ -129,7 +129,7 @@ final class DockerCommands {
     container.exit().join();
   }
 
-  private void remove(ToolOptions.Parsed parsed, Call call) {
+  private void remove(ToolOptions.Parsed parsed, StandInCall call) {
     boolean force = parsed.flag("--force");
     forEach(
         parsed.words().stream().filter(one -> !force || containers.find(one).isPresent()).toList(),
@@ -146,7 +146,7 @@ final class DockerCommands {
         });
   }
 
-  private void inspect(String command, List<String> arguments, Call call) {
+  private void inspect(String command, List<String> arguments, StandInCall call) {
     ToolOptions.Parsed parsed = QUERY.parse(arguments);
     String type =
         parsed.value("--type").orElse(command.contains(" ") ? command.split(" ", 2)[0] : "object");
@@ -185,7 +185,7 @@ final class DockerCommands {
         "State", state);
   }
 
-  private void listContainers(ToolOptions.Parsed parsed, Call call) {
+  private void listContainers(ToolOptions.Parsed parsed, StandInCall call) {
     list(
         containers.all().stream()
             .filter(one -> one.running() || parsed.flag("--all"))
@@ -198,7 +198,7 @@ final class DockerCommands {
   }
 
   /// Lists the images that are named, or else those that this run has used.
-  private void listImages(ToolOptions.Parsed parsed, Call call) {
+  private void listImages(ToolOptions.Parsed parsed, StandInCall call) {
     List<String> names =
         parsed.words().isEmpty()
             ? containers.all().stream().map(Container::image).distinct().toList()
@@ -229,7 +229,7 @@ final class DockerCommands {
       String header,
       String columns,
       ToolOptions.Parsed parsed,
-      Call call) {
+      StandInCall call) {
     Optional<String> template =
         parsed.flag("--quiet") ? Optional.of("{{.ID}}") : parsed.value("--format");
     if (template.isEmpty()) {
@@ -238,7 +238,7 @@ final class DockerCommands {
     rows.forEach(row -> call.println(format(template.orElse(columns), row)));
   }
 
-  private void describe(ToolOptions.Parsed parsed, Call call) {
+  private void describe(ToolOptions.Parsed parsed, StandInCall call) {
     Map<String, Object> version = Map.of("Version", VERSION, "Os", "linux");
     Map<String, Object> facts =
         Map.of(

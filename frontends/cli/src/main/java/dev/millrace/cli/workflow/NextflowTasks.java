@@ -46,7 +46,7 @@ final class NextflowTasks {
         in(file.resolveSibling(""))
             .filter(task -> !task.inContainer())
             .ifPresent(task -> localSteps.accept(task.name()));
-      } catch (MillraceException | Errno.Refusal _) {
+      } catch (MillraceException | Errno.ErrnoException _) {
         // The notice is only informational, so the task must not fail.
       }
     } else if (file.endsWith(".exitcode")) {

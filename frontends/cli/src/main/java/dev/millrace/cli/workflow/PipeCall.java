@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 ///
 /// No method can block on a stand-in that was killed: each pipe is first opened for both reading
 /// and writing, which never waits, and only then in the direction that is needed.
-final class PipeCall implements Call, AutoCloseable {
+final class PipeCall implements StandInCall, AutoCloseable {
   private static final List<String> SUFFIXES = List.of(".alive", ".in", ".out", ".err", ".status");
 
   /// The descriptors in which the stand-in keeps its standard input and output.

@@ -62,7 +62,7 @@ final class SingularityCommands {
   }
 
   /// Runs a call, and returns its exit status.
-  int run(Call call) {
+  int run(StandInCall call) {
     ToolOptions.Parsed global = GLOBAL.parseLeading(call.arguments());
     List<String> words = global.words();
     String command = words.isEmpty() ? "" : words.getFirst();
@@ -84,7 +84,7 @@ final class SingularityCommands {
     return 0;
   }
 
-  private void pull(ToolOptions.Parsed parsed, Call call) {
+  private void pull(ToolOptions.Parsed parsed, StandInCall call) {
     List<String> words = parsed.words();
     if (words.isEmpty() || !words.getLast().startsWith(SCHEME)) {
       throw notDocker(words.isEmpty() ? "" : words.getLast());
@@ -124,7 +124,7 @@ final class SingularityCommands {
         .orElseThrow(() -> notDocker(image));
   }
 
-  private ContainerRequest request(String command, ToolOptions.Parsed parsed, Call call) {
+  private ContainerRequest request(String command, ToolOptions.Parsed parsed, StandInCall call) {
     List<String> words = parsed.words();
     boolean exec = command.equals("exec");
     if (words.size() < (exec ? 2 : 1)) {
@@ -152,7 +152,7 @@ final class SingularityCommands {
 
   /// Singularity passes on the whole environment. A step's variables are stored with its job, so
   /// only those that the engine has set are passed on, and the user's tokens stay on this PC.
-  private void addVariables(ContainerRequest request, ToolOptions.Parsed parsed, Call call) {
+  private void addVariables(ContainerRequest request, ToolOptions.Parsed parsed, StandInCall call) {
     if (Set.of("--cleanenv", "--containall", "--compat").stream().noneMatch(parsed::flag)) {
       call.variables()
           .forEach((name, value) -> {
@@ -181,7 +181,7 @@ final class SingularityCommands {
     assignments.forEach(text -> DockerRun.addVariable(request, text, call.variables()));
   }
 
-  private void addVolumes(ContainerRequest request, ToolOptions.Parsed parsed, Call call) {
+  private void addVolumes(ContainerRequest request, ToolOptions.Parsed parsed, StandInCall call) {
     Path directory = call.workingDirectory();
     boolean contained =
         Set.of("--contain", "--containall", "--compat").stream().anyMatch(parsed::flag);

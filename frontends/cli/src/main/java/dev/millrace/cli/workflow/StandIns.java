@@ -130,11 +130,11 @@ final class StandIns implements AutoCloseable {
   /// Starts to handle calls, each on its own thread.
   ///
   /// @param handler returns the stand-in's exit status
-  void serve(ToIntFunction<Call> handler) {
+  void serve(ToIntFunction<StandInCall> handler) {
     Thread.ofPlatform().daemon().name("stand-ins").start(() -> accept(handler));
   }
 
-  private void accept(ToIntFunction<Call> handler) {
+  private void accept(ToIntFunction<StandInCall> handler) {
     try (var lines =
         new BufferedReader(new InputStreamReader(PipeCall.reader(requests), US_ASCII))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -149,7 +149,7 @@ final class StandIns implements AutoCloseable {
     }
   }
 
-  private void handle(long pid, ToIntFunction<Call> handler) {
+  private void handle(long pid, ToIntFunction<StandInCall> handler) {
     try (PipeCall call = new PipeCall(folder.resolve("calls"), pid)) {
       call.connect();
       call.finish(handler.applyAsInt(call));

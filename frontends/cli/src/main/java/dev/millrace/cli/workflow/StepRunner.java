@@ -83,7 +83,7 @@ final class StepRunner {
   }
 
   /// Runs a container, and returns its exit status once its changes are visible in the mount.
-  int run(ContainerRequest request, Call call) {
+  int run(ContainerRequest request, StandInCall call) {
     Container container = containers.create(request.name, request.image);
     int status = NOT_RUN;
     try {
@@ -122,7 +122,7 @@ final class StepRunner {
         .archive();
   }
 
-  private Step step(ContainerRequest request, Call call) {
+  private Step step(ContainerRequest request, StandInCall call) {
     Map<String, String> variables = new LinkedHashMap<>(run.variables());
     variables.putAll(request.variables);
     Stream.concat(request.arguments.stream(), variables.values().stream())
@@ -170,8 +170,8 @@ final class StepRunner {
   }
 
   /// A step reads its standard input from a stored file, so a pipe is read to its end first.
-  private Optional<ObjectRef> input(Call call) {
-    Call.Descriptor input = call.input();
+  private Optional<ObjectRef> input(StandInCall call) {
+    StandInCall.Descriptor input = call.input();
     if (input.isDevice() || (run.engine() != RunSettings.Engine.OTHER && isOwnInput(input))) {
       return Optional.empty();
     }
@@ -195,7 +195,7 @@ final class StepRunner {
 
   /// Whether the stream is this process's own standard input. Snakemake lets every rule inherit
   /// that input, which never ends under `ssh` or CI.
-  private static boolean isOwnInput(Call.Descriptor input) {
+  private static boolean isOwnInput(StandInCall.Descriptor input) {
     try {
       return Files.readSymbolicLink(Path.of("/proc/self/fd/0")).toString().equals(input.target());
     } catch (IOException _) {
@@ -204,7 +204,7 @@ final class StepRunner {
   }
 
   /// The file in the mount that a stream refers to, if the stream is at its beginning.
-  private Optional<Path> mountedFile(Call.Descriptor stream) {
+  private Optional<Path> mountedFile(StandInCall.Descriptor stream) {
     return stream
         .file()
         .filter(file -> stream.offset() == 0 && folder.contains(file))
@@ -241,7 +241,7 @@ final class StepRunner {
         || request.workingDirectory.equals(StepNames.MINIWDL_FOLDER);
   }
 
-  private int await(JobId id, Container container, Call call) {
+  private int await(JobId id, Container container, StandInCall call) {
     standIns.jobStarted(id);
     var cancellation = container.stopRequest().thenRun(() -> steps.cancel(id));
     Optional<Path> outputFile = mountedFile(call.output());
@@ -285,7 +285,7 @@ final class StepRunner {
 
   /// Passes on the streams of a step whose standard output is redirected to a file in the mount. If
   /// that file is still empty, it gets the output without a transfer through this PC.
-  private void deliver(JobId id, StepResult result, Path file, Call call) {
+  private void deliver(JobId id, StepResult result, Path file, StandInCall call) {
     if (result.stdoutBytes() > 0) {
       // If both streams go to one file, they have to share its offset.
       boolean shared =

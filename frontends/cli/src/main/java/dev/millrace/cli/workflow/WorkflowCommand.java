@@ -14,7 +14,7 @@ import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
-import dev.millrace.cli.command.Values;
+import dev.millrace.cli.command.ValueParser;
 import dev.millrace.cli.files.MountCommand;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.operation.MoveOperations;
@@ -100,7 +100,7 @@ public final class WorkflowCommand implements Command {
               copied -> session.call(MoveOperations.NOTE_COPY, copied));
       tree.sync().useStableFolderTimes();
       if (tree.isEmpty()) {
-        session.remark(Text.printable(stored.toString()) + " has no files yet");
+        session.printNotice(Text.printable(stored.toString()) + " has no files yet");
       }
       try (tree;
           StandIns standIns = new StandIns(state.resolve(run.id()), cancelCommand(session))) {
@@ -126,9 +126,10 @@ public final class WorkflowCommand implements Command {
     MountPoint point = new MountPoint(folder.root());
     BucketTree tree = folder.tree();
     try (Mount mount =
-            Mount.start(tree, point, Mount.Use.WRITING, e -> session.remark("" + e.getMessage()));
+            Mount.start(
+                tree, point, Mount.Use.WRITING, e -> session.printNotice("" + e.getMessage()));
         tree) {
-      session.remark(
+      session.printNotice(
           "run %s: %s is mounted on %s; the cluster has %s"
               .formatted(
                   run.id(),
@@ -145,7 +146,7 @@ public final class WorkflowCommand implements Command {
         session.report(ErrorCode.IO_ERROR, lost + ": its changes were not saved: write it again");
       }
     }
-    session.remark(summary(workflow, run));
+    session.printNotice(summary(workflow, run));
   }
 
   private static String summary(WorkflowRun workflow, RunSettings run) {
@@ -169,7 +170,8 @@ public final class WorkflowCommand implements Command {
             .map(text -> text.replaceFirst("^docker://", ""));
     Optional<Duration> time = arguments.duration("--time", "12h or 2d");
     if (time.filter(limit -> limit.isZero() || limit.toDays() > 30).isPresent()) {
-      throw Values.wrong("--time", arguments.value("--time").orElseThrow(), "use 1s to 30d");
+      throw ValueParser.invalidValue(
+          "--time", arguments.value("--time").orElseThrow(), "use 1s to 30d");
     }
     Optional<Long> memoryBytes = arguments.sizeBytes("--memory");
     Map<String, String> variables = new LinkedHashMap<>();
@@ -177,7 +179,8 @@ public final class WorkflowCommand implements Command {
       String[] parts = text.split("=", 2);
       Optional<String> value = parts.length == 2 ? Optional.of(parts[1]) : session.variable(text);
       if (!parts[0].matches("[A-Za-z_]\\w*") || value.isEmpty()) {
-        throw Values.wrong("--env", text, "use NAME=VALUE, or the name of a variable that is set");
+        throw ValueParser.invalidValue(
+            "--env", text, "use NAME=VALUE, or the name of a variable that is set");
       }
       variables.put(parts[0], value.get());
     }
@@ -255,7 +258,7 @@ public final class WorkflowCommand implements Command {
         if (inside.findAny().isPresent()) {
           Path aside = state.resolve("leftovers-" + Clock.system().currentMillis());
           Files.move(point.path(), aside);
-          session.remark(
+          session.printNotice(
               "a program wrote files after an earlier run had ended: they are now in " + aside);
         }
       }

@@ -77,7 +77,7 @@ record WorkflowFolder(Path root, ObjectName stored, BucketTree tree) {
     if (contains(real)) {
       try {
         return Optional.of(tree.kind(inner(real)));
-      } catch (Errno.Refusal _) {
+      } catch (Errno.ErrnoException _) {
         return Optional.empty();
       }
     }

@@ -92,7 +92,7 @@ final class WorkflowRun {
   /// Cancels the steps, but keeps the mount until the engine has saved its state.
   private void interrupt(Process engine, int status) {
     interruptedStatus = status;
-    session.remark(
+    session.printNotice(
         "cancelling the running steps, and waiting for the engine to exit: interrupt again to kill it");
     engine.descendants().forEach(leftovers::add);
     if (status != INTERRUPTED || !isInForeground()) {
@@ -124,7 +124,7 @@ final class WorkflowRun {
     return running;
   }
 
-  private int handle(Call call) {
+  private int handle(StandInCall call) {
     boolean likeDocker = call.tool().matches("docker|podman");
     try {
       if (call.tool().equals(StandIns.LOCAL_STEP)) {
@@ -137,7 +137,7 @@ final class WorkflowRun {
     } catch (RuntimeException e) {
       String why =
           e instanceof MillraceException
-              ? session.named(String.valueOf(e.getMessage()))
+              ? session.addMachineNames(String.valueOf(e.getMessage()))
               : "internal error: " + e + ": please report it";
       try {
         call.err().write(("millrace: " + call.tool() + ": " + why + "\n").getBytes(UTF_8));
@@ -153,7 +153,7 @@ final class WorkflowRun {
 
   private void noteLocalStep(String name) {
     if (localSteps.incrementAndGet() <= MAX_NOTICES) {
-      session.remark(
+      session.printNotice(
           "the step '%s' has no container image, so it runs on this PC: %s"
               .formatted(Text.printable(name), remedy()));
     }

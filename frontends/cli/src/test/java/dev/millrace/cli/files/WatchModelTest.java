@@ -164,7 +164,7 @@ final class WatchModelTest {
       assertThat(stored).containsAll(archived.keySet());
       for (String marker : stored) {
         if (marker.endsWith(MARKER) && !archived.containsKey(marker)) {
-          String prefix = FileRoles.folder(marker);
+          String prefix = SpecialFileNames.folder(marker);
           assertThat(stored).doesNotContain(prefix + "rows.db-wal");
           local.forEach((path, content) -> {
             if (path.startsWith(prefix)) {

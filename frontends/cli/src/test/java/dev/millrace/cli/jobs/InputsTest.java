@@ -54,11 +54,11 @@ final class InputsTest {
   @Test
   void ofAPathThatIsTooLongForAKeyTheLastNamesAreKept() {
     String deep = "/folder".repeat(300);
-    assertThat(CopyKey.name(CopyKey.of("id", Path.of(deep + "/file"))))
+    assertThat(UploadedInputKey.name(UploadedInputKey.of("id", Path.of(deep + "/file"))))
         .endsWith("/folder/file")
         .startsWith("/folder/")
         .hasSizeBetween(1000 - 64, 1022 - 64);
-    assertThat(CopyKey.of("id", Path.of("/" + "x".repeat(2000))).value()).isEqualTo("id");
+    assertThat(UploadedInputKey.of("id", Path.of("/" + "x".repeat(2000))).value()).isEqualTo("id");
   }
 
   private static void copy(Shell shell, String key, String content) {

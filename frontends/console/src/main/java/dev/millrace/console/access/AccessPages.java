@@ -131,7 +131,7 @@ public final class AccessPages {
                 .formatted(request.formats().name(request.query().required("at"))),
             "/access/end?" + request.exchange().rawQuery(),
             "Revoke access")
-        .ask(request);
+        .showDialog(request);
   }
 
   private static void end(ConsoleRequest request) {

@@ -7,7 +7,7 @@ import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AccountOperations.Rights;
 import dev.millrace.console.files.Folder;
-import dev.millrace.console.files.Names;
+import dev.millrace.console.files.NaturalNameOrder;
 import dev.millrace.console.frame.ConsoleRequest;
 import java.util.EnumSet;
 import java.util.List;
@@ -24,7 +24,7 @@ public record Grantee(
   /// Returns all users followed by all groups, each sorted by name.
   static List<Grantee> all(ConsoleRequest request) {
     Stream<Grantee> people =
-        Names.sorted(
+        NaturalNameOrder.sorted(
                 request.call(AccountOperations.LIST_USERS).users(), AccountOperations.User::name)
             .stream()
             .map(it ->
@@ -35,7 +35,7 @@ public record Grantee(
                     it.grants(),
                     List.of(it.name())));
     Stream<Grantee> groups =
-        Names.sorted(
+        NaturalNameOrder.sorted(
                 request.call(AccountOperations.LIST_GROUPS).groups(), AccountOperations.Group::name)
             .stream()
             .map(it ->

@@ -121,7 +121,7 @@ public final class GranteePages {
                 .formatted(request.formats().name(request.query().required("place"))),
             "/access/remove?" + request.exchange().rawQuery(),
             "Remove")
-        .ask(request);
+        .showDialog(request);
   }
 
   private static void remove(ConsoleRequest request) {

@@ -40,7 +40,7 @@ public final class AlertPages {
                 "The destinations that were saved here are deleted. If millrace.toml has none, no alerts will be sent.",
                 PATH + "/reset",
                 "Reset")
-            ::ask);
+            ::showDialog);
     routes.post(
         PATH + "/reset",
         request -> {

@@ -91,7 +91,7 @@ public final class GroupPages {
             "Members will lose the group’s permissions. Their accounts and files are kept.",
             url(name) + "/remove",
             "Remove group")
-        .ask(request);
+        .showDialog(request);
   }
 
   private static void remove(ConsoleRequest request) {

@@ -188,7 +188,7 @@ public final class MachinePages {
             "Its files will move to the other machines and stay readable throughout. No new files will be stored on it. Keep it running until it is drained, and then remove it.",
             machine.url() + "/drain",
             "Drain machine")
-        .ask(request);
+        .showDialog(request);
   }
 
   private static void askToRemove(ConsoleRequest request) {
@@ -200,7 +200,7 @@ public final class MachinePages {
                 : "The machine will leave the cluster, and can only rejoin with a new Millrace home directory. If it still holds files, drain it first.",
             machine.url() + (machine.lost() ? "/remove?lost" : "/remove"),
             "Remove machine")
-        .ask(request);
+        .showDialog(request);
   }
 
   private static Machine find(ConsoleRequest request) {

@@ -181,7 +181,7 @@ public final class PeoplePages {
                 + stoppedRules(request, name),
             url(name) + "/remove",
             "Remove account")
-        .ask(request);
+        .showDialog(request);
   }
 
   private static void remove(ConsoleRequest request) {

@@ -53,6 +53,6 @@ final class PersonForms {
             "Do this only if the person has lost both their phone and their recovery codes, and you have confirmed their identity. They will be signed out everywhere.",
             PeoplePages.url(name) + "/second-factor",
             "Turn off")
-        .ask(request);
+        .showDialog(request);
   }
 }

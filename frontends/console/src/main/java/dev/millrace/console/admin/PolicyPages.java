@@ -47,7 +47,7 @@ public final class PolicyPages {
                     "The policy document will be permanently deleted.",
                     Url.of(PATH + "/remove", "policy", name(request)),
                     "Remove policy")
-                .ask(request));
+                .showDialog(request));
     routes.post(
         PATH + "/remove",
         request -> {

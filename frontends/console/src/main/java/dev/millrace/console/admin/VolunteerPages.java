@@ -96,7 +96,7 @@ public final class VolunteerPages {
             "The PC is disconnected, and its token stops working. Its unverified tasks in running jobs will run again.",
             PATH + "/" + Url.encode(name) + "/revoke",
             "Revoke volunteer")
-        .ask(request);
+        .showDialog(request);
   }
 
   private static void askToAllow(ConsoleRequest request) {
@@ -106,7 +106,7 @@ public final class VolunteerPages {
             "Anyone who can read its files can then start a job that sends them to volunteers. The owners of those PCs can read and keep the data that they receive.",
             PATH + "/buckets/" + bucket + "/allow",
             "Allow volunteers")
-        .ask(request);
+        .showDialog(request);
   }
 
   private static void allow(ConsoleRequest request, boolean allowed) {

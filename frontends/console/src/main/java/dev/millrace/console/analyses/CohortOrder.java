@@ -1,6 +1,6 @@
 package dev.millrace.console.analyses;
 
-import dev.millrace.console.files.Names;
+import dev.millrace.console.files.NaturalNameOrder;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -29,35 +29,35 @@ public record CohortOrder(String column, boolean reversed) {
   }
 
   /// Sorts the rows. Ties are broken by name in natural order, so `bed2` comes before `bed10`.
-  List<CohortLine> sort(List<CohortLine> lines) {
+  List<CohortRow> sort(List<CohortRow> rows) {
     Map<String, String> keys = new HashMap<>();
-    UnaryOperator<String> natural = name -> keys.computeIfAbsent(name, Names::sortKey);
-    return lines.stream()
+    UnaryOperator<String> natural = name -> keys.computeIfAbsent(name, NaturalNameOrder::sortKey);
+    return rows.stream()
         .sorted(
             comparator(natural)
-                .thenComparing(line -> natural.apply(line.key()))
-                .thenComparing(CohortLine::key)
-                .thenComparing(line -> natural.apply(line.personName())))
+                .thenComparing(row -> natural.apply(row.key()))
+                .thenComparing(CohortRow::key)
+                .thenComparing(row -> natural.apply(row.personName())))
         .toList();
   }
 
-  private Comparator<CohortLine> comparator(UnaryOperator<String> natural) {
+  private Comparator<CohortRow> comparator(UnaryOperator<String> natural) {
     if (column.startsWith(SIGN)) {
-      return by(line -> line.figure(column.substring(SIGN.length())));
+      return by(row -> row.figure(column.substring(SIGN.length())));
     }
     return switch (column) {
-      case "name" -> by(line -> Optional.of(natural.apply(line.key())));
+      case "name" -> by(row -> Optional.of(natural.apply(row.key())));
       case "person" ->
-          by(line -> Optional.of(line.personName()).filter(name -> !name.isEmpty()).map(natural));
-      case "start" -> by(CohortLine::start);
-      case "length" -> by(CohortLine::seconds);
-      case "coverage" -> by(CohortLine::coverage);
-      default -> by(line -> Optional.of(-line.priority()));
+          by(row -> Optional.of(row.personName()).filter(name -> !name.isEmpty()).map(natural));
+      case "start" -> by(CohortRow::start);
+      case "length" -> by(CohortRow::seconds);
+      case "coverage" -> by(CohortRow::coverage);
+      default -> by(row -> Optional.of(-row.priority()));
     };
   }
 
-  private <T extends Comparable<T>> Comparator<CohortLine> by(
-      Function<CohortLine, Optional<T>> value) {
+  private <T extends Comparable<T>> Comparator<CohortRow> by(
+      Function<CohortRow, Optional<T>> value) {
     return (one, other) -> {
       Optional<T> first = value.apply(one);
       Optional<T> second = value.apply(other);

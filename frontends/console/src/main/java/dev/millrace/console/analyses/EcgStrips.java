@@ -2,8 +2,8 @@ package dev.millrace.console.analyses;
 
 import dev.millrace.analysis.chart.ChartReader;
 import dev.millrace.analysis.chart.ChartView;
+import dev.millrace.analysis.cohort.FindingFormatter;
 import dev.millrace.analysis.cohort.Summaries;
-import dev.millrace.analysis.cohort.Wording;
 import dev.millrace.analysis.ecg.BeatLabel;
 import dev.millrace.analysis.report.EcgSummary;
 import dev.millrace.analysis.report.Report;
@@ -91,7 +91,10 @@ final class EcgStrips {
         .longestPause()
         .filter(pause -> pause.value() >= MIN_PAUSE_SECONDS)
         .ifPresent(pause ->
-            add("Longest pause, " + Wording.duration(pause.value()), pause.seconds(), 1.5));
+            add(
+                "Longest pause, " + FindingFormatter.duration(pause.value()),
+                pause.seconds(),
+                1.5));
     events
         .longestVentricularRun()
         .ifPresent(run ->

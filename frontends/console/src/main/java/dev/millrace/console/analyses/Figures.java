@@ -1,6 +1,6 @@
 package dev.millrace.console.analyses;
 
-import dev.millrace.analysis.cohort.Wording;
+import dev.millrace.analysis.cohort.FindingFormatter;
 import dev.millrace.analysis.report.Report;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -46,12 +46,14 @@ public final class Figures {
   /// Formats a fraction from 0 to 1 as a percentage with one decimal. Only exactly 0 is shown as `0
   /// %`.
   public static String share(double share) {
-    return share > 0 && share < 0.0005 ? "under 0.1 %" : Wording.number(100 * share) + " %";
+    return share > 0 && share < 0.0005
+        ? "under 0.1 %"
+        : FindingFormatter.number(100 * share) + " %";
   }
 
   /// Formats a value with at most one decimal. A missing value is shown as a dash.
   public static String tenths(Optional<Double> value) {
-    return value.map(Wording::number).orElse("–");
+    return value.map(FindingFormatter::number).orElse("–");
   }
 
   public static String whole(Optional<Double> value) {
@@ -73,7 +75,7 @@ public final class Figures {
       Optional<Double> minutes, String side, Optional<Double> limit) {
     return minutes
         .filter(time -> time > 0)
-        .map(time -> Wording.duration(60 * time) + side + rounded(limit));
+        .map(time -> FindingFormatter.duration(60 * time) + side + rounded(limit));
   }
 
   /// Formats a chart value without rounding.

@@ -3,7 +3,7 @@ package dev.millrace.console.analyses;
 import static dev.millrace.base.MillraceException.invalid;
 
 import dev.millrace.analysis.cohort.CohortTable;
-import dev.millrace.analysis.cohort.ScriptChecks;
+import dev.millrace.analysis.cohort.ScriptFindings;
 import dev.millrace.analysis.cohort.Summaries;
 import dev.millrace.analysis.run.Recordings;
 import dev.millrace.client.access.Right;
@@ -47,14 +47,14 @@ public final class ListPages {
   ///
   /// @param roots the top-level folders that the user can read
   /// @param after the key after which this page begins, or an empty string
-  /// @param lines the page's rows, in display order
+  /// @param rows the page's rows, in display order
   public record View(
       Folder folder,
       List<Folder> roots,
       RecordingList page,
       String after,
       CohortOrder order,
-      List<CohortLine> lines) {
+      List<CohortRow> rows) {
     public String title(Formats formats) {
       return roots.contains(folder) ? "Analyses" : formats.name(folder.name());
     }
@@ -85,17 +85,19 @@ public final class ListPages {
       return url(after, order.after(column));
     }
 
-    public List<CohortLine> shown() {
-      return lines.stream().limit(MAX_LINES).toList();
+    public List<CohortRow> shown() {
+      return rows.stream().limit(MAX_LINES).toList();
     }
 
     /// Returns the vital signs that get a column. Those with limits or scores come first, followed
     /// by those that occur in the most rows.
     public List<String> signs() {
       Map<String, Integer> weights = new LinkedHashMap<>();
-      for (CohortLine line : page.recordings().stream().flatMap(CohortLine::of).toList()) {
-        line.signs()
-            .filter(sign -> line.figure(sign.name()).isPresent() && !ScriptChecks.isFigure(sign))
+      for (CohortRow cohortRow : page.recordings().stream().flatMap(CohortRow::of).toList()) {
+        cohortRow
+            .signs()
+            .filter(
+                sign -> cohortRow.figure(sign.name()).isPresent() && !ScriptFindings.isFigure(sign))
             .forEach(sign ->
                 weights.merge(sign.name(), Summaries.isJudged(sign) ? MAX_LINES : 1, Integer::sum));
       }
@@ -111,9 +113,9 @@ public final class ListPages {
     /// Returns the names of the first few values computed by users' own scripts.
     public List<String> scriptFigures() {
       return page.recordings().stream()
-          .flatMap(CohortLine::of)
-          .flatMap(CohortLine::signs)
-          .filter(ScriptChecks::isFigure)
+          .flatMap(CohortRow::of)
+          .flatMap(CohortRow::signs)
+          .filter(ScriptFindings::isFigure)
           .map(SignSummary::name)
           .distinct()
           .limit(MAX_SCRIPT_FIGURES)
@@ -144,9 +146,9 @@ public final class ListPages {
     }
 
     private long count(Outcome outcome) {
-      return lines.stream()
-          .filter(line -> line.outcome().equals(Optional.of(outcome)))
-          .map(CohortLine::key)
+      return rows.stream()
+          .filter(cohortRow -> cohortRow.outcome().equals(Optional.of(outcome)))
+          .map(CohortRow::key)
           .distinct()
           .count();
     }
@@ -166,7 +168,7 @@ public final class ListPages {
     StartPages.addTo(routes);
     ResultPages.addTo(routes);
     ChartData.addTo(routes);
-    Deletions.addTo(routes);
+    AnalysisDeletions.addTo(routes);
   }
 
   /// The address of an action on the recordings of a folder, such as `/confirm`.
@@ -229,9 +231,8 @@ public final class ListPages {
     var order =
         new CohortOrder(
             request.query().text("by"), request.query().text("order").equals("reversed"));
-    List<CohortLine> lines =
-        order.sort(page.recordings().stream().flatMap(CohortLine::of).toList());
-    request.page("analyses/list", new View(folder, roots(request), page, after, order, lines));
+    List<CohortRow> rows = order.sort(page.recordings().stream().flatMap(CohortRow::of).toList());
+    request.page("analyses/list", new View(folder, roots(request), page, after, order, rows));
   }
 
   /// Sends `cohort.csv` for all pages of the list.

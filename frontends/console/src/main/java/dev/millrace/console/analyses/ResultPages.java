@@ -1,7 +1,7 @@
 package dev.millrace.console.analyses;
 
-import dev.millrace.analysis.cohort.Outdated;
-import dev.millrace.analysis.cohort.ScriptChecks;
+import dev.millrace.analysis.cohort.OutdatedSummaries;
+import dev.millrace.analysis.cohort.ScriptFindings;
 import dev.millrace.analysis.cohort.Summaries;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.run.Analyses;
@@ -137,8 +137,8 @@ public final class ResultPages {
             .flatMap(person -> person.assessment().stream())
             .flatMap(assessment -> assessment.obstacles().stream())
             .toList();
-    RecordingSummary summary = Summaries.of(report, obstacles.contains(ScriptChecks.STALE));
-    return obstacles.contains(Outdated.REASON) ? Outdated.mark(summary) : summary;
+    RecordingSummary summary = Summaries.of(report, obstacles.contains(ScriptFindings.STALE));
+    return obstacles.contains(OutdatedSummaries.REASON) ? OutdatedSummaries.mark(summary) : summary;
   }
 
   private static List<String> exports(Files files, ResultFolder folder) {

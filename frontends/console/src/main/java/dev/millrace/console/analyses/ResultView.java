@@ -1,9 +1,9 @@
 package dev.millrace.console.analyses;
 
-import dev.millrace.analysis.cohort.Outdated;
-import dev.millrace.analysis.cohort.ScriptChecks;
+import dev.millrace.analysis.cohort.FindingFormatter;
+import dev.millrace.analysis.cohort.OutdatedSummaries;
+import dev.millrace.analysis.cohort.ScriptFindings;
 import dev.millrace.analysis.cohort.Summaries;
-import dev.millrace.analysis.cohort.Wording;
 import dev.millrace.analysis.report.RecordingClock;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.run.Templates;
@@ -13,7 +13,7 @@ import dev.millrace.client.operation.CohortOperations;
 import dev.millrace.client.operation.CohortOperations.Assessment;
 import dev.millrace.client.operation.CohortOperations.PersonSummary;
 import dev.millrace.console.files.Folder;
-import dev.millrace.console.files.Names;
+import dev.millrace.console.files.NaturalNameOrder;
 import dev.millrace.console.frame.Breadcrumb;
 import dev.millrace.console.frame.Formats;
 import dev.millrace.model.ObjectRef;
@@ -64,7 +64,7 @@ public record ResultView(
   /// Describes when the recording was made, with a full date. If the recording has no date, the
   /// time of the analysis is given instead.
   public String period(Formats formats) {
-    String length = summary.seconds().map(Wording::duration).orElse("");
+    String length = summary.seconds().map(FindingFormatter::duration).orElse("");
     return Timeline.of(summary.from())
         .minute()
         .map(start -> "Recorded " + start + (length.isEmpty() ? "" : ", for " + length))
@@ -79,13 +79,13 @@ public record ResultView(
 
   public boolean outdated() {
     return Summaries.isOutdated(report)
-        || assessment().obstacles().contains(ScriptChecks.STALE)
+        || assessment().obstacles().contains(ScriptFindings.STALE)
         || replaced();
   }
 
   /// Returns whether the recording has been replaced since it was analysed.
   public boolean replaced() {
-    return assessment().obstacles().contains(Outdated.REASON);
+    return assessment().obstacles().contains(OutdatedSummaries.REASON);
   }
 
   /// Returns the name of the analysis's template, if the user still has a template with that name.
@@ -103,7 +103,7 @@ public record ResultView(
   public List<Integer> personsByName() {
     return IntStream.range(0, report.persons().size())
         .boxed()
-        .sorted(Comparator.comparing(i -> Names.sortKey(report.persons().get(i).name())))
+        .sorted(Comparator.comparing(i -> NaturalNameOrder.sortKey(report.persons().get(i).name())))
         .toList();
   }
 
@@ -136,7 +136,8 @@ public record ResultView(
 
   /// The time of a value, such as `at 03:14`.
   public String at(Report.Point point) {
-    return new Wording(RecordingClock.of(report.start()), summary.seconds().orElse(0.0)).at(point);
+    return new FindingFormatter(RecordingClock.of(report.start()), summary.seconds().orElse(0.0))
+        .at(point);
   }
 
   public boolean has(String file) {

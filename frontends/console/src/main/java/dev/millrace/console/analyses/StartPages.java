@@ -36,7 +36,8 @@ public final class StartPages {
   /// The confirmation page.
   ///
   /// @param template the name of the selected entry of `templates`
-  public record View(Selection selection, Plan plan, String template, List<String> templates) {}
+  public record View(
+      Selection selection, AnalysisPlan plan, String template, List<String> templates) {}
 
   private StartPages() {}
 
@@ -46,7 +47,7 @@ public final class StartPages {
     routes.post("/analyses/{bucket}/samples", StartPages::samples);
   }
 
-  private static void confirm(ConsoleRequest request, Plan plan) {
+  private static void confirm(ConsoleRequest request, AnalysisPlan plan) {
     List<String> names =
         new Templates(request.millrace()).list().stream().map(NamedTemplate::name).toList();
     // The selection is in the request body, so this page has no URL of its own.
@@ -56,7 +57,7 @@ public final class StartPages {
   }
 
   private static void start(ConsoleRequest request) {
-    Plan plan = plan(request);
+    AnalysisPlan plan = plan(request);
     if (plan.openQuestions() > 0) {
       confirm(request, plan);
       return;
@@ -67,14 +68,14 @@ public final class StartPages {
         .map(file -> Folder.containing(file.bucket(), file.key().value()))
         .distinct()
         .forEach(folder -> preview.add(destination(folder, "analyses/")));
-    if (preview.asks("Start analysis")) {
+    if (preview.respondIfUnconfirmed("Start analysis")) {
       return;
     }
     String name = request.form().text("save").strip();
     if (!name.isEmpty()) {
       new Templates(request.millrace()).add(plan.named(name));
     }
-    for (Plan.Item item : plan.items()) {
+    for (AnalysisPlan.Item item : plan.items()) {
       submit(
           request,
           item.recording().files().stream().map(StoredSource.class::cast).toList(),
@@ -87,7 +88,9 @@ public final class StartPages {
 
   private static void samples(ConsoleRequest request) {
     Folder folder = Folder.of(request);
-    if (new ResultPreview(request).add(destination(folder, SAMPLES)).asks("Add samples")) {
+    if (new ResultPreview(request)
+        .add(destination(folder, SAMPLES))
+        .respondIfUnconfirmed("Add samples")) {
       return;
     }
     Files files = request.files();
@@ -116,11 +119,11 @@ public final class StartPages {
             template);
   }
 
-  private static Plan plan(ConsoleRequest request) {
+  private static AnalysisPlan plan(ConsoleRequest request) {
     Template template = new Templates(request.millrace()).get(templateName(request));
     String zone = request.form().text("zone").strip();
     Recordings recordings = recordings(request);
-    return new Plan(
+    return new AnalysisPlan(
         new Analyses(request.millrace(), VolunteerUse.NONE),
         found(recordings),
         recordings.leftOut(),

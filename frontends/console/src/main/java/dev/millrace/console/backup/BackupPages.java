@@ -70,7 +70,7 @@ public final class BackupPages {
                         .formatted(target(request)),
                     url("remove", target(request)),
                     "Remove target")
-                .ask(request));
+                .showDialog(request));
     routes.post(
         PATH + "/remove",
         request -> {

@@ -56,8 +56,8 @@ public final class SnapshotPages {
   static void addTo(Routes routes) {
     routes.get(PATH, SnapshotPages::show);
     routes.post(PATH + "/restore-dialog", SnapshotPages::askWhere);
-    routes.post(PATH + "/restore", request -> new PutBack(request).begin());
-    routes.post(PATH + "/restore/{id}", request -> new PutBack(request).proceed());
+    routes.post(PATH + "/restore", request -> new BackupRestoreFlow(request).begin());
+    routes.post(PATH + "/restore/{id}", request -> new BackupRestoreFlow(request).proceed());
   }
 
   private static void askWhere(ConsoleRequest request) {

@@ -27,7 +27,7 @@ public final class WatcherPages {
                     "Millrace stops monitoring it and clears its alerts. No files are deleted. If the watcher is still running, it reappears when it next checks in.",
                     PATH + "/" + Url.encode(request.path("id")) + "/remove",
                     "Remove watcher")
-                .ask(request));
+                .showDialog(request));
     routes.post(
         PATH + "/{id}/remove",
         request -> {

@@ -81,7 +81,7 @@ public final class ChangePreview {
 
   /// Returns whether the user has confirmed a dialog. If not, the action applies to the files in
   /// their current state.
-  boolean answered() {
+  boolean isConfirmed() {
     return form.checked("confirmed");
   }
 
@@ -89,7 +89,7 @@ public final class ChangePreview {
   /// hashes, and confirms everything as it did then.
   public boolean covers(List<Section> sections) {
     Set<String> shown = Set.copyOf(List.of(form.text("shown").split(" ", -1)));
-    return answered()
+    return isConfirmed()
         && (!form.checked("shown")
             || sections.stream().flatMap(Section::hashes).allMatch(shown::contains));
   }
@@ -121,13 +121,13 @@ public final class ChangePreview {
   ///
   /// @param fields the fields that repeat the request
   /// @return true if it has responded, in which case the caller must change nothing
-  public boolean asks(
+  public boolean respondIfUnconfirmed(
       String verb, BucketName bucket, Stream<Arrival> files, Map<String, String> fields) {
-    return asks(verb, bucket, files, fields, Optional.empty());
+    return respondIfUnconfirmed(verb, bucket, files, fields, Optional.empty());
   }
 
   /// @param undoneMillis the time of the deletion that is being undone
-  boolean asks(
+  boolean respondIfUnconfirmed(
       String verb,
       BucketName bucket,
       Stream<Arrival> files,
@@ -179,7 +179,7 @@ public final class ChangePreview {
   /// Drops the entries that changed after a dialog was shown, and passes their keys to `dropped`.
   Batch unchanged(BucketName bucket, Batch batch, Consumer<ObjectKey> dropped) {
     Set<ObjectKey> changed =
-        answered() ? changed(bucket, batch.entries().stream().map(Listed::key)) : Set.of();
+        isConfirmed() ? changed(bucket, batch.entries().stream().map(Listed::key)) : Set.of();
     batch.entries().stream().map(Listed::key).filter(changed::contains).forEach(dropped);
     return batch.filter(it -> !changed.contains(it.key()));
   }

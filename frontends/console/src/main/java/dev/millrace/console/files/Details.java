@@ -16,7 +16,7 @@ import dev.millrace.http.ErrorStatus;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
@@ -50,7 +50,7 @@ public record Details(
     Files files = request.files();
     List<Listed> versions = newestVersions(files, bucket, key);
     if (versions.isEmpty()) {
-      throw Missing.object(bucket, key.value());
+      throw NotFoundErrors.object(bucket, key.value());
     }
     Optional<Current> current =
         Optional.of(versions.getFirst())

@@ -48,7 +48,7 @@ public final class FileChanges {
     MoveForm.addTo(routes);
     TrashPages.addTo(routes);
     EraseDialog.addTo(routes);
-    Transfer.addTo(routes);
+    MoveOrCopyFlow.addTo(routes);
   }
 
   /// Deletes the next batch of a selection. Undo removes only the delete markers created between

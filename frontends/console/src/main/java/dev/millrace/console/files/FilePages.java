@@ -24,10 +24,11 @@ public final class FilePages {
   private static final int PREVIEW_LINES = 500;
 
   /// A version with its preview.
-  public record Shown(ObjectInfo file, Preview preview, Order order, Neighbours neighbours) {
+  public record VersionPreview(
+      ObjectInfo file, Preview preview, Order order, AdjacentFiles adjacentFiles) {
     /// Returns the URL of the folder page on which the file is listed.
     public String listUrl() {
-      return neighbours
+      return adjacentFiles
           .page()
           .addTo(
               Folder.containing(file.bucket(), file.key().value())
@@ -47,7 +48,7 @@ public final class FilePages {
   }
 
   /// A comparison, and the versions that can be chosen for another one.
-  public record Compared(Comparison comparison, List<Listed> versions) {}
+  public record Compared(VersionDiff diff, List<Listed> versions) {}
 
   private FilePages() {}
 
@@ -72,11 +73,11 @@ public final class FilePages {
     int sheet = Math.clamp(request.query().number("sheet").orElse(0L), 0, Integer.MAX_VALUE);
     request.page(
         "files/view",
-        new Shown(
+        new VersionPreview(
             file,
             Preview.of(files, file, PREVIEW_BYTES, PREVIEW_LINES, sheet),
             order,
-            Neighbours.of(
+            AdjacentFiles.of(
                 files, Folder.containing(file.bucket(), file.key().value()), order, file.key())));
   }
 
@@ -86,22 +87,23 @@ public final class FilePages {
     ObjectInfo one = files.stat(ref(request));
     var with = request.query().optional("with").map(VersionId::parse);
     ObjectInfo other = files.stat(new ObjectRef(one.bucket(), one.key(), with));
-    Comparison comparison =
+    VersionDiff diff =
         one.sequence() <= other.sequence()
-            ? Comparison.of(files, one, other)
-            : Comparison.of(files, other, one);
+            ? VersionDiff.of(files, one, other)
+            : VersionDiff.of(files, other, one);
     List<Listed> versions =
         Details.newestVersions(files, one.bucket(), one.key()).stream()
             .filter(version -> !version.deleteMarker())
             .toList();
-    request.page("files/compare", new Compared(comparison, versions));
+    request.page("files/compare", new Compared(diff, versions));
   }
 
   private static void restore(ConsoleRequest request) {
     Files files = request.files();
     ObjectInfo old = files.stat(ref(request));
     var arrival = new Arrival(old.key(), Optional.of(old.ref()));
-    if (new ChangePreview(request).asks("Restore", old.bucket(), Stream.of(arrival), Map.of())) {
+    if (new ChangePreview(request)
+        .respondIfUnconfirmed("Restore", old.bucket(), Stream.of(arrival), Map.of())) {
       return;
     }
     files.restore(old.ref(), VersionId.parse(request.query().required("current")));

@@ -51,16 +51,16 @@ public final class FolderPages {
     }
 
     /// Returns the URL of this listing at a position, with additional parameters.
-    public String url(Position position, Object... parameters) {
+    public String url(ListingCursor cursor, Object... parameters) {
       String page =
           folder.url("", "deleted", deleted() ? "1" : "", "sort", query.order().parameter());
 
-      return Url.of(position.addTo(page), parameters);
+      return Url.of(cursor.addTo(page), parameters);
     }
 
     /// Returns whether this page shows the folder's entire contents.
     public boolean complete() {
-      return query.position().first() && listing.next().isEmpty();
+      return query.cursor().first() && listing.next().isEmpty();
     }
   }
 
@@ -87,7 +87,7 @@ public final class FolderPages {
   public static List<Folder> rootsOf(ConsoleRequest request) {
     return request.files().buckets().stream()
         .flatMap(bucket -> granted(request, new Folder(bucket.name(), "")))
-        .sorted(Comparator.comparing(folder -> Names.sortKey(folder.path())))
+        .sorted(Comparator.comparing(folder -> NaturalNameOrder.sortKey(folder.path())))
         .toList();
   }
 

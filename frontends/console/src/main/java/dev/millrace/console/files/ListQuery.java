@@ -7,18 +7,18 @@ import java.util.List;
 /// The listing options in the URL of a folder's page.
 ///
 /// @param deleted whether to list deleted files
-public record ListQuery(boolean deleted, Order order, Position position) {
+public record ListQuery(boolean deleted, Order order, ListingCursor cursor) {
   static ListQuery of(Form query) {
 
     return new ListQuery(
-        query.checked("deleted"), Order.parse(query.text("sort")), Position.of(query));
+        query.checked("deleted"), Order.parse(query.text("sort")), ListingCursor.of(query));
   }
 
   Listing read(Files files, Folder folder) {
     if (deleted) {
-      return Listing.deleted(files, folder, position.after());
+      return Listing.deleted(files, folder, cursor.after());
     }
-    return Listing.of(files, folder, order, position);
+    return Listing.of(files, folder, order, cursor);
   }
 
   /// Returns a listing's folders with their sizes. They are sorted by size or time only if this
@@ -37,7 +37,7 @@ public record ListQuery(boolean deleted, Order order, Position position) {
   /// Returns whether the folders on a page are in the requested order.
   public boolean sorts(Listing listing, List<FolderSize> sizes) {
     boolean known =
-        position.first()
+        cursor.first()
             && sizes.size() < Listing.PAGE_ENTRIES
             && sizes.stream().allMatch(FolderSize::complete);
     return listing.sorted() && (known || sizes.isEmpty() || order.column() == Order.Column.NAME);

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 ///   order
 /// @param next where the next page begins
 public record Listing(
-    List<Folder> folders, List<Listed> files, boolean sorted, Optional<Position> next) {
+    List<Folder> folders, List<Listed> files, boolean sorted, Optional<ListingCursor> next) {
   /// The largest folder that is sorted. Sorting requires reading all of a folder's entries.
   public static final int SORTED_ENTRIES = 10 * Limits.PAGE_ENTRIES;
 
@@ -31,7 +31,7 @@ public record Listing(
   }
 
   /// Returns a page of a folder's direct children. Subfolders come first, sorted by name.
-  static Listing of(Files files, Folder folder, Order order, Position from) {
+  static Listing of(Files files, Folder folder, Order order, ListingCursor from) {
     Optional<Listing> all = from.after().isEmpty() ? whole(files, folder, order) : Optional.empty();
     if (all.isPresent()) {
       return all.get().page(from.skipped());
@@ -70,13 +70,13 @@ public record Listing(
   /// fewer entries than that.
   private Listing page(long skipped) {
     long size = (long) folders.size() + files.size();
-    long from = skipped < size ? skipped : Position.ofRow(size - 1).skipped();
+    long from = skipped < size ? skipped : ListingCursor.ofRow(size - 1).skipped();
     long end = from + PAGE_ENTRIES;
     return new Listing(
         slice(folders, from, end),
         slice(files, from - folders.size(), end - folders.size()),
         true,
-        end < size ? Optional.of(new Position("", end)) : Optional.empty());
+        end < size ? Optional.of(new ListingCursor("", end)) : Optional.empty());
   }
 
   private static <T> List<T> slice(List<T> all, long from, long to) {
@@ -152,7 +152,7 @@ public record Listing(
     return page.entries().stream().filter(entry -> !entry.folderMarker()).toList();
   }
 
-  private static Optional<Position> next(ListPage page) {
-    return page.next().map(cursor -> Position.afterKey(cursor.key()));
+  private static Optional<ListingCursor> next(ListPage page) {
+    return page.next().map(cursor -> ListingCursor.afterKey(cursor.key()));
   }
 }

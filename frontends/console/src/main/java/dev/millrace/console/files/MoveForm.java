@@ -12,7 +12,7 @@ import dev.millrace.client.operation.MoveOperations.Renamed;
 import dev.millrace.client.operation.MoveOperations.Request;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
-import dev.millrace.console.frame.Prose;
+import dev.millrace.console.frame.MessageSentences;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
 import dev.millrace.model.KeyPaths;
@@ -35,7 +35,7 @@ public final class MoveForm {
   ///
   /// @param fields the hidden fields that resubmit the original form
   /// @param outdated whether this dialog replaces a confirmed preview that is no longer accurate
-  public record Question(
+  public record ConfirmationDialog(
       Selection selection,
       String verb,
       String action,
@@ -162,7 +162,7 @@ public final class MoveForm {
               new Request(part, form.checked("join"), Optional.empty(), false, false, cutoff()));
       if ((plan.merges() && !form.checked("join"))
           || (!offersReplace
-              && !preview.answered()
+              && !preview.isConfirmed()
               && plan.conflicts().contains(part.getFirst().to()))) {
         return Optional.of(start(part)); // Let the store report the error.
       }
@@ -182,13 +182,13 @@ public final class MoveForm {
     }
     request.dialog(
         "files/move-question",
-        new Question(
+        new ConfirmationDialog(
             selection,
             verb,
             action,
             preview.dialogFields(sections, fields),
             all,
-            preview.answered() && !renumbers));
+            preview.isConfirmed() && !renumbers));
     return Optional.empty();
   }
 
@@ -204,7 +204,7 @@ public final class MoveForm {
 
   /// A move without a dialog needs no cutoff, because it replaces nothing.
   private Optional<Long> cutoff() {
-    return preview.answered() ? preview.cutoff() : Optional.empty();
+    return preview.isConfirmed() ? preview.cutoff() : Optional.empty();
   }
 
   private Progress start(List<Renamed> part) {
@@ -218,7 +218,7 @@ public final class MoveForm {
         form.optional("conflicts")
             .map(it -> it.equals("replace") ? OnConflict.REPLACE : OnConflict.SKIP),
         form.text("rights").equals("stay"),
-        preview.answered(),
+        preview.isConfirmed(),
         cutoff());
   }
 
@@ -229,7 +229,8 @@ public final class MoveForm {
     lastPart = index == partCount - 1;
     fields.put("part", Integer.toString(part.done() ? index + 1 : index));
     fields.put("move", part.done() ? "" : part.id());
-    part.problem().ifPresent(why -> fields.putIfAbsent("problem", Prose.withoutTerminal(why)));
+    part.problem()
+        .ifPresent(why -> fields.putIfAbsent("problem", MessageSentences.withoutTerminal(why)));
     return new Progress(
         part.id(),
         part.done() && lastPart,

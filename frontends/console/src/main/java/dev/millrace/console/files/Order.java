@@ -22,7 +22,7 @@ public record Order(Column column, boolean descending) {
   /// The values by which an entry is sorted.
   record Key(String name, long sizeBytes, long changedMillis) {
     Key {
-      name = Names.sortKey(name);
+      name = NaturalNameOrder.sortKey(name);
     }
   }
 

@@ -80,7 +80,8 @@ public record Picker(boolean inputs, Optional<Folder> open, Listing listing, Lis
       ConsoleRequest request, boolean inputs, Optional<Folder> open, List<String> chosen) {
     Listing listing =
         open.map(folder ->
-                Listing.of(request.files(), folder, Order.BY_NAME, Position.of(request.query())))
+                Listing.of(
+                    request.files(), folder, Order.BY_NAME, ListingCursor.of(request.query())))
             .orElseGet(() -> Listing.of(FolderPages.rootsOf(request)));
     return new Picker(inputs, open, listing, chosen);
   }

@@ -5,11 +5,11 @@ import dev.millrace.client.Files;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Dialect;
 import dev.millrace.tables.Rows;
 import dev.millrace.tables.Source;
 import dev.millrace.tables.TableHead;
+import dev.millrace.tables.UnreadableTableException;
 import dev.millrace.tables.WorkbookHead;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -168,7 +168,7 @@ public sealed interface Preview {
     TableHead head;
     try {
       head = TableHead.of(file, Dialect.UNKNOWN, () -> {});
-    } catch (IOException | BadRecording _) {
+    } catch (IOException | UnreadableTableException _) {
       return Optional.empty();
     }
     int first = head.rows().indexOf(head.first());

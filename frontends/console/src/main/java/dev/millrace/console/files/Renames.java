@@ -71,7 +71,7 @@ final class Renames {
 
   private boolean hasAnalysis(KeyScope name) {
     return !name.folder()
-        && Listing.exists(files, name.bucket(), AnalysisResults.beside(name.path()));
+        && Listing.exists(files, name.bucket(), AnalysisResults.folderFor(name.path()));
   }
 
   /// Returns a numbered name that not even a deleted file has, so that two files never share a

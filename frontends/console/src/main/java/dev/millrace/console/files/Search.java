@@ -45,7 +45,7 @@ public record Search(
   /// A page of matches.
   ///
   /// @param complete whether the search has covered all files
-  public record Page(List<Match> matches, boolean complete, Optional<Position> next) {}
+  public record Page(List<Match> matches, boolean complete, Optional<ListingCursor> next) {}
 
   static Search of(Form query) {
     return new Search(
@@ -92,13 +92,14 @@ public record Search(
 
   /// Returns a page of matches. An unsorted search takes a single step, but a sorted one must look
   /// at all matches.
-  Page read(ConsoleRequest request, Position position, int most) {
+  Page read(ConsoleRequest request, ListingCursor cursor, int most) {
     if (!sort.isEmpty()) {
-      return sorted(request, Math.clamp(position.skipped(), 0, Listing.SORTED_ENTRIES));
+      return sorted(request, Math.clamp(cursor.skipped(), 0, Listing.SORTED_ENTRIES));
     }
     Found found =
-        request.call(FindOperations.FIND, find(request).step(given(position.after()), most));
-    return new Page(found.matches(), found.next().isEmpty(), found.next().map(Position::afterKey));
+        request.call(FindOperations.FIND, find(request).step(given(cursor.after()), most));
+    return new Page(
+        found.matches(), found.next().isEmpty(), found.next().map(ListingCursor::afterKey));
   }
 
   /// Returns a sorted page. To bound memory, it keeps only the matches up to the end of the page,
@@ -126,7 +127,7 @@ public record Search(
         best.stream().limit(end).skip(skipped).map(Map.Entry::getValue).toList(),
         complete,
         best.size() > end && end < Listing.SORTED_ENTRIES
-            ? Optional.of(new Position("", end))
+            ? Optional.of(new ListingCursor("", end))
             : Optional.empty());
   }
 

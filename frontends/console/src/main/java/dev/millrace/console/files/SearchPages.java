@@ -20,8 +20,8 @@ public final class SearchPages {
   /// @param shown the number of rows on the page, including those from this step
   /// @param places the paths of the folders to which the search can be narrowed
   public record View(
-      Search search, Position position, Search.Page page, int shown, List<String> places) {
-    public String url(Position at) {
+      Search search, ListingCursor cursor, Search.Page page, int shown, List<String> places) {
+    public String url(ListingCursor at) {
       return at.addTo(search.url(""));
     }
 
@@ -40,10 +40,10 @@ public final class SearchPages {
   }
 
   static void show(ConsoleRequest request, Search search) {
-    Position position = Position.of(request.query());
+    ListingCursor cursor = ListingCursor.of(request.query());
     int before =
         Math.clamp(request.query().number("shown").orElse(0L), 0, Listing.PAGE_ENTRIES - 1);
-    Search.Page page = search.read(request, position, Listing.PAGE_ENTRIES - before);
+    Search.Page page = search.read(request, cursor, Listing.PAGE_ENTRIES - before);
     List<String> places =
         Stream.concat(
                 Stream.of(search.near(), search.in()),
@@ -54,7 +54,7 @@ public final class SearchPages {
             .distinct()
             .toList();
     request.page(
-        "files/search", new View(search, position, page, before + page.matches().size(), places));
+        "files/search", new View(search, cursor, page, before + page.matches().size(), places));
   }
 
   /// Returns the value that represents a match in a selection. Buckets, and single files shared by

@@ -14,7 +14,7 @@ import java.util.Optional;
 /// emptying the trash.
 public final class TrashPages {
   /// The confirmation dialog.
-  public record Question(Selection selection, TrashOperations.PurgePlan planned) {}
+  public record ConfirmationDialog(Selection selection, TrashOperations.PurgePlan planned) {}
 
   private TrashPages() {}
 
@@ -32,7 +32,7 @@ public final class TrashPages {
   private static void ask(ConsoleRequest request, Selection selection) {
     request.dialog(
         "files/purge",
-        new Question(
+        new ConfirmationDialog(
             selection, request.call(TrashOperations.PLAN_PURGE, FileChanges.paths(selection))));
   }
 

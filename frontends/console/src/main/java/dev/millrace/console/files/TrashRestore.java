@@ -51,7 +51,7 @@ final class TrashRestore {
 
   void run() {
     Predicate<Listed> wanted = ofDeletion();
-    if (form.number("done").isEmpty() && asks(wanted)) {
+    if (form.number("done").isEmpty() && respondIfUnconfirmed(wanted)) {
       return;
     }
     Batch batch = candidates(Batch.read(files, selection, form, true), preview::skip);
@@ -96,14 +96,14 @@ final class TrashRestore {
         selection.folder().url());
   }
 
-  private boolean asks(Predicate<Listed> wanted) {
+  private boolean respondIfUnconfirmed(Predicate<Listed> wanted) {
     Map<String, String> fields = new HashMap<>(kept);
     fields.put("items", selection.items());
     Stream<Arrival> arrivals =
         Batch.all(files, selection, true)
             .flatMap(batch -> candidates(batch, _ -> {}).entries().stream())
             .flatMap(entry -> arrival(entry, wanted).stream());
-    return preview.asks("Restore", bucket, arrivals, fields, undoneMillis);
+    return preview.respondIfUnconfirmed("Restore", bucket, arrivals, fields, undoneMillis);
   }
 
   /// Keeps the deleted files and the individually selected ones, unless they changed after the

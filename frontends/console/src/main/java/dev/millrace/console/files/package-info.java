@@ -1,10 +1,10 @@
 /// The file browser: the pages for buckets, folders, files, search and the trash.
 ///
 /// Start with [FolderPages], which shows a [Listing] of a [Folder]. An action submits a [Selection]
-/// to [FileChanges] (delete), [MoveForm], [Transfer] (copy) or [TrashRestore]. Each request does a
-/// bounded amount of work, such as one [Batch], and the browser resubmits the form to continue. The
-/// gateway keeps no state between these requests, so hidden fields carry the position, and
-/// [ChangePreview] limits the action to what the user confirmed.
+/// to [FileChanges] (delete), [MoveForm], [MoveOrCopyFlow] (copy) or [TrashRestore]. Each request
+/// does a bounded amount of work, such as one [Batch], and the browser resubmits the form to
+/// continue. The gateway keeps no state between these requests, so hidden fields carry the
+/// position, and [ChangePreview] limits the action to what the user confirmed.
 @NullMarked
 package dev.millrace.console.files;
 

@@ -7,7 +7,7 @@ package dev.millrace.console.frame;
 /// @param submit the button's label
 public record Confirmation(String title, String text, String action, String submit) {
   /// Opens the dialog.
-  public void ask(ConsoleRequest request) {
+  public void showDialog(ConsoleRequest request) {
     request.dialog("frame/confirm", this);
   }
 }

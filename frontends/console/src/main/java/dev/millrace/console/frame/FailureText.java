@@ -49,7 +49,7 @@ public record FailureText(String title, String advice, String location, String t
       return new FailureText(own.get().title(), advice, location, error.text());
     }
     String plain =
-        Prose.withoutTerminal(
+        MessageSentences.withoutTerminal(
             query ? OptionLabels.ofQuery(error.text()) : OptionLabels.ofJob(error.text()));
     return new FailureText(plain, "", location, plain.equals(error.text()) ? "" : error.text());
   }
@@ -152,7 +152,7 @@ public record FailureText(String title, String advice, String location, String t
   }
 
   private static String hint(String hint) {
-    String text = Prose.withoutTerminal(OptionLabels.ofJob(hint));
+    String text = MessageSentences.withoutTerminal(OptionLabels.ofJob(hint));
     return text.isEmpty() ? "" : Character.toUpperCase(text.charAt(0)) + text.substring(1) + ".";
   }
 

@@ -53,7 +53,7 @@ public final class Form {
       return step.get();
     } catch (MillraceException e) {
       throw needsWording(e)
-          ? invalid(field, Prose.sentences(String.valueOf(e.getMessage()), true))
+          ? invalid(field, MessageSentences.sentences(String.valueOf(e.getMessage()), true))
           : e;
     }
   }
@@ -64,7 +64,7 @@ public final class Form {
       action.run();
     } catch (MillraceException e) {
       throw needsWording(e)
-          ? e.reworded(Prose.sentences(String.valueOf(e.getMessage()), false))
+          ? e.reworded(MessageSentences.sentences(String.valueOf(e.getMessage()), false))
           : e;
     }
   }

@@ -71,7 +71,9 @@ public final class OptionLabels {
     return OPTION
         .matcher(text)
         .replaceAll(found ->
-            Prose.isQuoted(text, found.start()) ? "$0" : Matcher.quoteReplacement(label(found)));
+            MessageSentences.isQuoted(text, found.start())
+                ? "$0"
+                : Matcher.quoteReplacement(label(found)));
   }
 
   /// Rewords a failure or a note of a query, whose page also has a field for answers.
@@ -95,8 +97,8 @@ public final class OptionLabels {
           phrase
               .pattern()
               .matcher(before)
-              .replaceAll(
-                  found -> Prose.isQuoted(before, found.start()) ? "$0" : phrase.replacement());
+              .replaceAll(found ->
+                  MessageSentences.isQuoted(before, found.start()) ? "$0" : phrase.replacement());
     }
     return text;
   }

@@ -59,7 +59,7 @@ public record Problem(
   static Problem of(MillraceException failure, Caller caller, Optional<KeyScope> folder) {
     Problem plain = of(failure);
     String message = String.valueOf(failure.getMessage());
-    boolean shortened = !Prose.withoutTerminal(message).equals(message);
+    boolean shortened = !MessageSentences.withoutTerminal(message).equals(message);
     return new Problem(
         plain.status,
         plain.heading,
@@ -92,7 +92,7 @@ public record Problem(
   }
 
   private static String text(ErrorCode code, String message) {
-    String plain = Prose.withoutTerminal(message);
+    String plain = MessageSentences.withoutTerminal(message);
     String[] parts = plain.split(": ", -1);
     if (plain.equals(message)) {
       return sentence(message);

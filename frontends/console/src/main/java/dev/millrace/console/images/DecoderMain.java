@@ -68,11 +68,11 @@ final class DecoderMain {
         new DataOutputStream(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)));
     System.setOut(new PrintStream(OutputStream.nullOutputStream(), false, UTF_8));
     while (true) {
-      answer(in, out);
+      respond(in, out);
     }
   }
 
-  private static void answer(DataInputStream in, DataOutputStream out) throws IOException {
+  private static void respond(DataInputStream in, DataOutputStream out) throws IOException {
     int sidePixels = in.readInt();
     int page = in.readInt();
     int laterPages = in.readInt();

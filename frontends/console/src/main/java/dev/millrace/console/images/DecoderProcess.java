@@ -32,7 +32,7 @@ final class DecoderProcess {
   private final ReentrantLock lock = new ReentrantLock(true);
 
   @GuardedBy("lock")
-  private @Nullable Watched idle;
+  private @Nullable UnclaimedProcess idle;
 
   /// A request to convert one page of an image.
   ///
@@ -44,8 +44,8 @@ final class DecoderProcess {
   private record Reply(byte kind, Optional<Picture> picture) {}
 
   /// A process that is killed unless it is claimed in time.
-  private record Watched(RunningProgram process, CompletableFuture<Boolean> claimed) {
-    static Watched of(RunningProgram process, Duration time) {
+  private record UnclaimedProcess(RunningProgram process, CompletableFuture<Boolean> claimed) {
+    static UnclaimedProcess of(RunningProgram process, Duration time) {
       var claimed = new CompletableFuture<Boolean>();
       var _ =
           claimed
@@ -55,7 +55,7 @@ final class DecoderProcess {
                   Thread.ofVirtual().name("image-decoder-close").start(process::close);
                 }
               });
-      return new Watched(process, claimed);
+      return new UnclaimedProcess(process, claimed);
     }
 
     boolean claim() {
@@ -80,9 +80,9 @@ final class DecoderProcess {
     acquire();
     try {
       RunningProgram process = idle != null && idle.claim() ? idle.process() : start();
-      Watched busy = Watched.of(process, timeLimit.get());
+      UnclaimedProcess busy = UnclaimedProcess.of(process, timeLimit.get());
       Reply reply = exchange(busy, request, image);
-      idle = busy.claim() ? Watched.of(process, IDLE) : null;
+      idle = busy.claim() ? UnclaimedProcess.of(process, IDLE) : null;
       return reply.picture().orElseThrow(() -> refusal(reply.kind()));
     } finally {
       lock.unlock();
@@ -90,7 +90,7 @@ final class DecoderProcess {
   }
 
   private static Reply exchange(
-      Watched busy, Request request, BiConsumer<ByteRange, OutputStream> image) {
+      UnclaimedProcess busy, Request request, BiConsumer<ByteRange, OutputStream> image) {
     try {
       var out = new DataOutputStream(busy.process().stdin());
       out.writeInt(request.sidePixels());

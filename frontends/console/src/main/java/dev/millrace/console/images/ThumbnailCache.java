@@ -23,9 +23,9 @@ final class ThumbnailCache {
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BITS = 128;
 
-  private record Sealed(long nonce, Bytes bytes) {}
+  private record EncryptedEntry(long nonce, Bytes bytes) {}
 
-  private final LruMap<Sha256, Sealed> entries;
+  private final LruMap<Sha256, EncryptedEntry> entries;
   private final int maxEntryBytes;
   private final AtomicLong nonces = new AtomicLong();
 
@@ -45,7 +45,7 @@ final class ThumbnailCache {
       long nonce = nonces.incrementAndGet();
       entries.put(
           name(secret),
-          new Sealed(nonce, Bytes.copyOf(crypt(Cipher.ENCRYPT_MODE, secret, nonce, jpeg))));
+          new EncryptedEntry(nonce, Bytes.copyOf(crypt(Cipher.ENCRYPT_MODE, secret, nonce, jpeg))));
     }
   }
 

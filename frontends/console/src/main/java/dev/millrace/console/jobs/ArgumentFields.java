@@ -44,7 +44,7 @@ public final class ArgumentFields {
       } else if (!word.matches("(?s)-.+")) {
         positional.add(word);
       } else if (known.read(word) instanceof KnownOptions.Word.Options options) {
-        List<KnownOptions.Given> given = new ArrayList<>(options.given());
+        List<KnownOptions.GivenOption> given = new ArrayList<>(options.given());
         if (options.valueFollows() && !rest.isEmpty()) {
           given.add(known.withValue(given.removeLast(), rest.remove()));
         }
@@ -176,7 +176,7 @@ public final class ArgumentFields {
         .toList();
   }
 
-  private Argument parsed(KnownOptions.Given given) {
+  private Argument parsed(KnownOptions.GivenOption given) {
     if (instruction.options().contains(given.option())) {
       return declared(given.option(), given.value().orElse(""));
     }

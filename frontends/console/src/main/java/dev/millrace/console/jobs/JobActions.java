@@ -25,7 +25,7 @@ public final class JobActions {
   }
 
   private static void retry(ConsoleRequest request) {
-    if (!asks(
+    if (!respondIfUnconfirmed(
         request, request.jobs().explain(JobPages.id(request), Integer.MAX_VALUE), "Retry job")) {
       var job = new JobSummary(request.jobs().retryFailed(JobPages.id(request)), Optional.empty());
       request.done("Retrying the failed tasks.", job.url());
@@ -34,7 +34,8 @@ public final class JobActions {
 
   /// Asks for confirmation if necessary, because the result's folder may have been shared or locked
   /// since the job first ran. Returns true if it has responded with a dialog.
-  private static boolean asks(ConsoleRequest request, Explanation from, String button) {
+  private static boolean respondIfUnconfirmed(
+      ConsoleRequest request, Explanation from, String button) {
     JobSpec spec = from.job().spec();
     if (spec.outputBucket().system()) {
       return false;
@@ -47,7 +48,7 @@ public final class JobActions {
         .add(
             ResultPreview.Destination.of(
                 folder ? output.asFolder() : output, inputs, spec.program()))
-        .asks(button);
+        .respondIfUnconfirmed(button);
   }
 
   private static void askToCancel(ConsoleRequest request) {
@@ -57,7 +58,7 @@ public final class JobActions {
             "No result will be stored, and the work so far will be lost. Your input files won’t change.",
             job.url() + "/cancel",
             "Stop job")
-        .ask(request);
+        .showDialog(request);
   }
 
   private static void cancel(ConsoleRequest request) {
@@ -72,7 +73,7 @@ public final class JobActions {
   private static void again(ConsoleRequest request) {
     Jobs jobs = request.jobs();
     Explanation from = jobs.explain(JobPages.id(request), Integer.MAX_VALUE);
-    if (asks(request, from, "Run again")) {
+    if (respondIfUnconfirmed(request, from, "Run again")) {
       return;
     }
     JobSpec spec = from.job().spec();

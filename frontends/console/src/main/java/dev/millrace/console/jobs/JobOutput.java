@@ -41,7 +41,7 @@ public final class JobOutput {
               + " If someone saves such a file from now on, the job keeps that file and reports"
               + " the conflict.");
     }
-    if (preview.asks("Start job")) {
+    if (preview.respondIfUnconfirmed("Start job")) {
       return Optional.empty();
     }
     return Optional.of(

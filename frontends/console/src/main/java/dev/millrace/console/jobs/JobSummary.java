@@ -2,8 +2,8 @@ package dev.millrace.console.jobs;
 
 import dev.millrace.base.Text;
 import dev.millrace.client.operation.AnalysisOperations;
+import dev.millrace.console.frame.MessageSentences;
 import dev.millrace.console.frame.OptionLabels;
-import dev.millrace.console.frame.Prose;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.InputQuery;
 import dev.millrace.model.JobInfo;
@@ -146,7 +146,7 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
   /// Rewords one of the job's failures or notes for a user who has no terminal.
   public String plain(String message) {
     boolean query = job().spec().program().isQuery();
-    return Prose.withoutTerminal(
+    return MessageSentences.withoutTerminal(
         query ? OptionLabels.ofQuery(message) : OptionLabels.ofJob(message));
   }
 

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /// The actions that download a job's result, save it to Files, and delete it.
 public final class ResultActions {
   /// The dialog that saves a result.
-  public record Saving(String action, String name, Picker picker) {}
+  public record SaveDialog(String action, String name, Picker picker) {}
 
   private ResultActions() {}
 
@@ -51,7 +51,8 @@ public final class ResultActions {
   private static void askWhere(ConsoleRequest request) {
     Explanation from = explain(request);
     Picker picker = Picker.ofFolder(request, from.inputFolder().map(Folder::parse));
-    request.dialog("jobs/save", new Saving(request.exchange().path(), ResultName.of(from), picker));
+    request.dialog(
+        "jobs/save", new SaveDialog(request.exchange().path(), ResultName.of(from), picker));
   }
 
   private static void save(ConsoleRequest request) {
@@ -62,7 +63,8 @@ public final class ResultActions {
         Listing.freePath(files, folder.bucket(), folder.child(request.form().required("name")));
     var arrival = new Arrival(new ObjectKey(key), Optional.of(result));
     var fields = Map.of("target", Url.encode(folder.path()), "name", request.form().text("name"));
-    if (new ChangePreview(request).asks("Save", folder.bucket(), Stream.of(arrival), fields)) {
+    if (new ChangePreview(request)
+        .respondIfUnconfirmed("Save", folder.bucket(), Stream.of(arrival), fields)) {
       return;
     }
     ObjectInfo saved = files.copy(result, folder.bucket(), new ObjectKey(key));
@@ -77,7 +79,7 @@ public final class ResultActions {
             "Its links stop working. Your input stays, and so does a copy that you saved to Files.",
             request.exchange().path(),
             "Delete the result")
-        .ask(request);
+        .showDialog(request);
   }
 
   private static void delete(ConsoleRequest request) {

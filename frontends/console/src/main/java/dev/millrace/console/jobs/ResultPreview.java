@@ -86,7 +86,7 @@ public final class ResultPreview {
   ///
   /// @param button the action, such as “Start job”
   /// @return true if it has responded, in which case the caller must change nothing
-  public boolean asks(String button) {
+  public boolean respondIfUnconfirmed(String button) {
     List<ChangePreview.Section> sections =
         Stream.concat(
                 plan.build().warnings().stream().map(ChangePreview.Section::of), lists.stream())

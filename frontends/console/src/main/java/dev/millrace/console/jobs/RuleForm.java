@@ -236,7 +236,9 @@ public final class RuleForm {
     Form.inSentences(() -> {
       RuleDefinition next = read(request.form());
       boolean unchanged = present.equals(Optional.of(next));
-      if (unchanged || !asks(request, next, present.isEmpty() ? "Create rule" : "Save rule")) {
+      if (unchanged
+          || !respondIfUnconfirmed(
+              request, next, present.isEmpty() ? "Create rule" : "Save rule")) {
         save(next);
       }
     });
@@ -263,7 +265,7 @@ public final class RuleForm {
   /// Previews what happens to a rule's results.
   ///
   /// @return true if it has responded with a dialog
-  static boolean asks(ConsoleRequest request, RuleDefinition rule, String button) {
+  static boolean respondIfUnconfirmed(ConsoleRequest request, RuleDefinition rule, String button) {
     var output = new Location(rule.outputBucket(), rule.outputFolder());
     KeyScope input = inputFolder(rule);
     return new ResultPreview(request)
@@ -275,7 +277,7 @@ public final class RuleForm {
                         List.of(new Location(input.bucket(), input.path())),
                         JobSettings.ofRule(json).program()))
                 .orElseGet(() -> new ResultPreview.Destination(output.scope(), List.of(input))))
-        .asks(button);
+        .respondIfUnconfirmed(button);
   }
 
   private static KeyScope inputFolder(RuleDefinition rule) {

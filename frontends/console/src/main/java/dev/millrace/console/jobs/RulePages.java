@@ -47,7 +47,7 @@ public final class RulePages {
                     "Their input files no longer exist, so the rule can’t recreate them.",
                     url(name(request).name()) + "/prune",
                     "Delete results")
-                .ask(request));
+                .showDialog(request));
     routes.post("/rules/{name}/prune", RulePages::prune);
 
     routes.get(
@@ -76,7 +76,7 @@ public final class RulePages {
                     "Its running jobs will be cancelled. Existing results are kept.",
                     url(name(request).name()) + "/remove",
                     "Remove rule")
-                .ask(request));
+                .showDialog(request));
     routes.post(
         "/rules/{name}/remove",
         request -> {
@@ -137,7 +137,7 @@ public final class RulePages {
         new ChangePreview.Section(
             "Results", outputs.size(), outputs.stream().map(request.formats()::name).toList()),
         "Their input files no longer exist, so the rule can’t recreate them.");
-    if (preview.asks("Delete results")) {
+    if (preview.respondIfUnconfirmed("Delete results")) {
       return;
     }
     RuleOrphans removed = request.call(RuleOperations.PRUNE_RULE, name(request));
@@ -166,7 +166,7 @@ public final class RulePages {
       String button,
       String message) {
     RuleDefinition rule = request.call(RuleOperations.GET_RULE, name(request)).definition();
-    if (!RuleForm.asks(request, rule, button)) {
+    if (!RuleForm.respondIfUnconfirmed(request, rule, button)) {
       change(request, operation, message);
     }
   }

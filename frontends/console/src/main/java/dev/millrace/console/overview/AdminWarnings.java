@@ -25,7 +25,7 @@ final class AdminWarnings {
       String name = state.name(machine.id());
       if (!machine.lost()
           && !full(machine)
-          && Space.of(machine).usedPercent() >= NEARLY_FULL_PERCENT) {
+          && DiskSpace.of(machine).usedPercent() >= NEARLY_FULL_PERCENT) {
         all.add(
             new Problem(
                 name + " is nearly full",

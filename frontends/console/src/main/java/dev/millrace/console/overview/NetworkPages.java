@@ -58,7 +58,7 @@ final class NetworkPages {
                     : " You are connected over the network, so you will be disconnected too. You can enable it again only on the computer that runs Millrace."),
             PATH + "/disable",
             "Disable")
-        .ask(request);
+        .showDialog(request);
   }
 
   private static boolean isLocal(ConsoleRequest request) {

@@ -49,12 +49,13 @@ public final class OverviewPage {
   }
 
   /// The whole Overview: the live data plus the parts that don't update themselves.
-  public record Whole(AttentionPanel attention, View figures, Optional<FirstSteps> steps) {}
+  public record FullView(
+      AttentionPanel attention, View figures, Optional<GettingStartedChecklist> checklist) {}
 
   private OverviewPage() {}
 
   public static void addTo(Routes routes, LiveData live) {
-    FirstSteps.addTo(routes.forAdministrators());
+    GettingStartedChecklist.addTo(routes.forAdministrators());
     AttentionPanel.addTo(routes);
     routes.get(
         "/",
@@ -62,12 +63,12 @@ public final class OverviewPage {
           View view = view(request, live);
           request.page(
               "overview/overview",
-              new Whole(
+              new FullView(
                   view.jobs().isPresent()
                       ? AttentionPanel.of(request)
                       : new AttentionPanel(Optional.empty()),
                   view,
-                  view.jobs().flatMap(_ -> FirstSteps.pending(request))));
+                  view.jobs().flatMap(_ -> GettingStartedChecklist.pending(request))));
         });
     routes
         .forAdministrators()

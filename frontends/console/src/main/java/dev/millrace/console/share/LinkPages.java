@@ -89,6 +89,6 @@ public final class LinkPages {
             "The link will stop working permanently. The files aren’t deleted, and you can share them again with a new link.",
             PATH + "/" + Url.encode(request.path("id")) + "/revoke",
             "Revoke link")
-        .ask(request);
+        .showDialog(request);
   }
 }

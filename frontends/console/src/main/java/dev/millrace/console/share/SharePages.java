@@ -57,17 +57,17 @@ public final class SharePages {
   public static void addTo(Routes routes, Access access, ImagePages images) {
     String template = PublicLinks.PATH + "{token}";
     routes.open(
-        "GET", template, request -> new SharePages(access, request).answer(SharePages::get));
+        "GET", template, request -> new SharePages(access, request).respond(SharePages::get));
     routes.open(
-        "POST", template, request -> new SharePages(access, request).answer(SharePages::unlock));
+        "POST", template, request -> new SharePages(access, request).respond(SharePages::unlock));
     routes.open(
         "GET",
         template + "/thumbnail",
-        request -> new SharePages(access, request).answer(it -> it.thumbnail(images)));
+        request -> new SharePages(access, request).respond(it -> it.thumbnail(images)));
     routes.open(
         "PUT",
         template + "/{name}",
-        request -> new SharePages(access, request).answer(it -> it.upload(request.path("name"))));
+        request -> new SharePages(access, request).respond(it -> it.upload(request.path("name"))));
     // The name can also be passed in the query, because the server rejects paths with an encoded
     // '%'.
     routes.open(
@@ -75,10 +75,10 @@ public final class SharePages {
         template,
         request ->
             new SharePages(access, request)
-                .answer(it -> it.upload(request.query().required("name"))));
+                .respond(it -> it.upload(request.query().required("name"))));
   }
 
-  private void answer(Consumer<SharePages> action) {
+  private void respond(Consumer<SharePages> action) {
     request.header("X-Robots-Tag", "noindex");
     try {
       action.accept(this);
@@ -102,9 +102,10 @@ public final class SharePages {
     if (link.inbox().isPresent() && (acceptsHtml() || LinkPreviews.sent(exchange))) {
       request.page(
           "share/upload",
-          new Shared.Upload(url(), sender(link), link.about(), link.inbox().get().allowance()));
+          new SharePageContent.Upload(
+              url(), sender(link), link.about(), link.inbox().get().allowance()));
     } else if (planFrom.isPresent()) {
-      String name = Shared.name(link.about(), path);
+      String name = SharePageContent.name(link.about(), path);
       sendPlan(
           folder ? LinkPlan.relayed(name + ".zip", 0, "") : link.plan(path, name, planFrom.get()));
     } else if (LinkPreviews.sent(exchange)
@@ -113,7 +114,7 @@ public final class SharePages {
       request.page(
           "share/link",
           folder
-              ? new Shared(
+              ? new SharePageContent(
                   url(),
                   sender(link),
                   link.about(),
@@ -121,7 +122,7 @@ public final class SharePages {
                   Optional.empty(),
                   Optional.of(link.list(path, request.query().optional("after"))),
                   Optional.empty())
-              : new Shared(
+              : new SharePageContent(
                   url(),
                   sender(link),
                   link.about(),
@@ -182,7 +183,7 @@ public final class SharePages {
   }
 
   private void sendZip(OpenLink link, String path) {
-    String name = Shared.name(link.about(), path);
+    String name = SharePageContent.name(link.about(), path);
     Map<String, String> headers = new HashMap<>(BYTES_HEADERS);
     headers.put("Content-Type", "application/zip");
     headers.put("Content-Disposition", ContentDisposition.attachment(name + ".zip"));
@@ -261,7 +262,7 @@ public final class SharePages {
       // With the scheme Basic, the browser would show its own dialog in place of the form.
       request.header("WWW-Authenticate", "Cookie");
       String text = exchange.method().equals("POST") ? sentences(failure) : "";
-      request.page(problem.status(), "share/locked", new Shared.Locked(thisPage(), text));
+      request.page(problem.status(), "share/locked", new SharePageContent.Locked(thisPage(), text));
     } else {
       boolean ended = code == ErrorCode.LINK_ENDED || code == ErrorCode.NO_SUCH_RECORD;
       String heading = ended ? "Link unavailable" : problem.heading();

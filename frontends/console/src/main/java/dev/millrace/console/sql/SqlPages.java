@@ -45,7 +45,7 @@ public final class SqlPages {
   }
 
   /// The files and folders that the person has chosen.
-  public record Chosen(List<Columns> tables) {}
+  public record SelectedTables(List<Columns> tables) {}
 
   private SqlPages() {}
 
@@ -132,7 +132,7 @@ public final class SqlPages {
           new Columns(
               submit(request, query.request(Optional.empty(), OPTIONS, JobRequest.Reuse.ALLOWED))));
     }
-    request.fragment("sql/chosen", new Chosen(tables));
+    request.fragment("sql/chosen", new SelectedTables(tables));
   }
 
   private static void ask(ConsoleRequest request) {

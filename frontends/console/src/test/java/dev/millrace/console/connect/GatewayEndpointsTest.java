@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.base.Clock;
 import dev.millrace.console.connect.GatewayEndpoints.S3Address;
 import dev.millrace.http.tls.KeyFiles;
-import dev.millrace.http.tls.OwnCertificate;
+import dev.millrace.http.tls.SelfSignedCertificateStore;
 import dev.millrace.http.tls.ServerCertificates;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,7 +20,7 @@ final class GatewayEndpointsTest {
 
   private static GatewayEndpoints endpoints(S3Address s3) {
     var own =
-        new OwnCertificate(
+        new SelfSignedCertificateStore(
             tls, () -> List.of("ward", "*.lab.example", "127.0.0.1", "::1"), Clock.system());
     var given = new KeyFiles(tls.resolve("certificate.pem"), tls.resolve("key.pem"));
     var key = own.key();

@@ -67,7 +67,7 @@ final class OptionLabelsTest {
   }
 
   private static String shown(String message) {
-    return Prose.withoutTerminal(OptionLabels.ofQuery(message));
+    return MessageSentences.withoutTerminal(OptionLabels.ofQuery(message));
   }
 
   private static String sources(String folder) throws IOException {

@@ -56,14 +56,14 @@ final class ProblemTest {
   @Test
   void causesNamesAndOtherAdviceStay() {
     assertThat(
-            Prose.withoutTerminal(
+            MessageSentences.withoutTerminal(
                 "command: not allowed: ask an administrator, or choose what 'millrace run' lists"))
         .isEqualTo("command: not allowed: ask an administrator");
     for (String message :
         List.of(
             "lab/notes --old.txt: it exists already: choose another name",
             "compress: option --level: too high: lower it")) {
-      assertThat(Prose.withoutTerminal(message)).isEqualTo(message);
+      assertThat(MessageSentences.withoutTerminal(message)).isEqualTo(message);
     }
   }
 }

@@ -39,7 +39,7 @@ public final class Acls {
   /// Returns the ACL that the headers specify for a new bucket.
   public static Acl ofNewBucket(S3Call call) {
     Grantee owner = Grantee.of(call.caller());
-    Acl acl = obeyed(call, owner, owner).orElse(Acl.ofOwner(owner));
+    Acl acl = effectiveAcl(call, owner, owner).orElse(Acl.ofOwner(owner));
     call.access().checkAcl(acl);
     return acl;
   }
@@ -49,7 +49,7 @@ public final class Acls {
   public static String ofNewObject(S3Call call) {
     Grantee owner = Grantee.of(call.caller());
     BucketAccess bucket = call.access().rules();
-    Optional<Acl> acl = obeyed(call, owner, bucket.acl().owner());
+    Optional<Acl> acl = effectiveAcl(call, owner, bucket.acl().owner());
     acl.ifPresent(it -> refuseBlocked(bucket, it));
     if (acl.stream()
         .flatMap(it -> it.entries().stream())
@@ -61,7 +61,7 @@ public final class Acls {
     return acl.map(Acl::text).orElse("");
   }
 
-  private static Optional<Acl> obeyed(S3Call call, Grantee owner, Grantee bucketOwner) {
+  private static Optional<Acl> effectiveAcl(S3Call call, Grantee owner, Grantee bucketOwner) {
     boolean asked = call.request().headers().keySet().stream().anyMatch(Acls::isHeader);
     return asked && !call.access().ignoresAcls()
         ? inHeaders(call, owner, bucketOwner)
@@ -87,7 +87,7 @@ public final class Acls {
   }
 
   public static void getOfBucket(S3Call call) {
-    call.answer(xml(call.access().rules().acl()));
+    call.respond(xml(call.access().rules().acl()));
   }
 
   public static void putOfBucket(S3Call call) {
@@ -100,11 +100,11 @@ public final class Acls {
               refuseBlocked(before, acl);
               return before.withAcl(acl);
             });
-    call.answer(200);
+    call.respond(200);
   }
 
   public static void getOfObject(S3Call call) {
-    call.answer(xml(ofObject(call, version(call).details().acl())));
+    call.respond(xml(ofObject(call, version(call).details().acl())));
   }
 
   public static void putOfObject(S3Call call) {
@@ -113,7 +113,7 @@ public final class Acls {
     refuseBlocked(call.access().rules(), acl);
     checkChange(call, acl);
     var _ = call.files().objects().amend(version.ref(), new Amendment.Acl(acl.text()));
-    call.answer(200);
+    call.respond(200);
   }
 
   private static ObjectInfo version(S3Call call) {

@@ -54,7 +54,7 @@ public final class Cors {
       rule.exposed().forEach(it -> xml.add("ExposeHeader", it));
       xml.add("MaxAgeSeconds", rule.maxAgeSeconds()).close();
     }
-    call.answer(xml);
+    call.respond(xml);
   }
 
   public static void put(S3Call call) {
@@ -66,12 +66,12 @@ public final class Cors {
       throw S3Error.MALFORMED_XML.exception("There must be a CORSRule");
     }
     Policies.change(call, "set-cors", before -> before.withCors(rules));
-    call.answer(200);
+    call.respond(200);
   }
 
   public static void delete(S3Call call) {
     Policies.change(call, "remove-cors", before -> before.withCors(List.of()));
-    call.answer(204);
+    call.respond(204);
   }
 
   /// Adds the response headers for the first rule that allows a request. An `OPTIONS` request is
@@ -79,7 +79,7 @@ public final class Cors {
   ///
   /// @param origins the origins that may make any request to a bucket that has no rules
   public static void addHeaders(
-      S3Request request, S3Access access, List<String> origins, Map<String, String> answer) {
+      S3Request request, S3Access access, List<String> origins, Map<String, String> response) {
     boolean preflight = request.method().equals("OPTIONS");
     Optional<String> origin = request.header("origin");
     if (preflight && (origin.isEmpty() || request.header(METHOD).isEmpty())) {
@@ -102,14 +102,14 @@ public final class Cors {
             .filter(it -> !it.isEmpty())
             .toList();
     if (!rules.isEmpty()) {
-      answer.put("Vary", "Origin, Access-Control-Request-Headers, Access-Control-Request-Method");
+      response.put("Vary", "Origin, Access-Control-Request-Headers, Access-Control-Request-Method");
     }
     for (CorsRule rule : rules) {
       if (origin.isPresent()
           && anyMatches(rule.origins(), origin.get())
           && rule.methods().contains(method)
           && headers.stream().allMatch(name -> anyMatches(rule.headers(), name))) {
-        allow(rule, origin.get(), !general && rule.origins().contains("*"), headers, answer);
+        allow(rule, origin.get(), !general && rule.origins().contains("*"), headers, response);
         return;
       }
     }
@@ -135,18 +135,22 @@ public final class Cors {
   }
 
   private static void allow(
-      CorsRule rule, String origin, boolean any, List<String> headers, Map<String, String> answer) {
-    answer.put("Access-Control-Allow-Origin", any ? "*" : origin);
+      CorsRule rule,
+      String origin,
+      boolean any,
+      List<String> headers,
+      Map<String, String> response) {
+    response.put("Access-Control-Allow-Origin", any ? "*" : origin);
     if (!any) {
-      answer.put("Access-Control-Allow-Credentials", "true");
+      response.put("Access-Control-Allow-Credentials", "true");
     }
-    answer.put("Access-Control-Allow-Methods", String.join(", ", rule.methods()));
+    response.put("Access-Control-Allow-Methods", String.join(", ", rule.methods()));
     if (!headers.isEmpty()) {
-      answer.put("Access-Control-Allow-Headers", String.join(", ", headers));
+      response.put("Access-Control-Allow-Headers", String.join(", ", headers));
     }
     if (!rule.exposed().isEmpty()) {
-      answer.put("Access-Control-Expose-Headers", String.join(", ", rule.exposed()));
+      response.put("Access-Control-Expose-Headers", String.join(", ", rule.exposed()));
     }
-    rule.maxAgeSeconds().ifPresent(age -> answer.put("Access-Control-Max-Age", age.toString()));
+    rule.maxAgeSeconds().ifPresent(age -> response.put("Access-Control-Max-Age", age.toString()));
   }
 }

@@ -27,11 +27,11 @@ public final class Policies {
 
   public static void get(S3Call call) {
     if (call.access().hasMinioDialect()) {
-      call.answerHeader("x-minio-dialect", "true"); // Imports read this header.
+      call.responseHeader("x-minio-dialect", "true"); // Imports read this header.
     }
     String json =
         access(call).policy().orElseThrow(S3Error.NO_SUCH_BUCKET_POLICY::exception).json();
-    call.answer(200, "application/json", json.getBytes(UTF_8));
+    call.respond(200, "application/json", json.getBytes(UTF_8));
   }
 
   public static void put(S3Call call) {
@@ -50,7 +50,7 @@ public final class Policies {
           }
           return before.withPolicy(Optional.of(policy));
         });
-    call.answer(204);
+    call.respond(204);
   }
 
   private static BucketAccess.Policy parse(S3Call call) {
@@ -65,7 +65,7 @@ public final class Policies {
 
   public static void delete(S3Call call) {
     change(call, "remove-bucket-policy", before -> before.withPolicy(Optional.empty()));
-    call.answer(204);
+    call.respond(204);
   }
 
   public static void status(S3Call call) {
@@ -73,13 +73,13 @@ public final class Policies {
     boolean open =
         access.acl().grantsToGroup()
             || access.policy().filter(BucketAccess.Policy::open).isPresent();
-    call.answer(new XmlWriter("PolicyStatus").add("IsPublic", open));
+    call.respond(new XmlWriter("PolicyStatus").add("IsPublic", open));
   }
 
   public static void getBlock(S3Call call) {
     PublicAccessBlock block =
         access(call).block().orElseThrow(S3Error.NO_SUCH_PUBLIC_ACCESS_BLOCK::exception);
-    call.answer(
+    call.respond(
         new XmlWriter(BLOCK)
             .add(FLAGS[0], block.blockPublicAcls())
             .add(FLAGS[1], block.ignorePublicAcls())
@@ -95,12 +95,12 @@ public final class Policies {
             .toList();
     var block = new PublicAccessBlock(on.get(0), on.get(1), on.get(2), on.get(3));
     change(call, "set-public-access-block", before -> before.withBlock(Optional.of(block)));
-    call.answer(200);
+    call.respond(200);
   }
 
   public static void deleteBlock(S3Call call) {
     change(call, "remove-public-access-block", before -> before.withBlock(Optional.empty()));
-    call.answer(204);
+    call.respond(204);
   }
 
   static BucketAccess access(S3Call call) {

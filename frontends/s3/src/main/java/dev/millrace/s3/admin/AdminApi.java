@@ -69,7 +69,7 @@ public final class AdminApi {
 
   /// Handles an admin call. Errors are thrown, because clients also understand them in S3's XML
   /// format.
-  public void answer(Exchange exchange, S3Request request) {
+  public void handle(Exchange exchange, S3Request request) {
     Matcher path = PATH.matcher(request.rawPath());
     if (!path.matches() || Integer.parseInt(path.group(1)) > VERSION) {
       exchange.respond(new Response(UPGRADE_REQUIRED, Map.of(), new byte[0]));

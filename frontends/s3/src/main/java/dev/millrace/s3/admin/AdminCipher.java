@@ -67,8 +67,8 @@ final class AdminCipher {
     random.nextBytes(head);
     head[SALT_BYTES] = ARGON2_AES;
     try {
-      byte[] sealed = crypt(Cipher.ENCRYPT_MODE, secret, head, plain);
-      return ByteBuffer.allocate(HEAD_BYTES + sealed.length).put(head).put(sealed).array();
+      byte[] encrypted = crypt(Cipher.ENCRYPT_MODE, secret, head, plain);
+      return ByteBuffer.allocate(HEAD_BYTES + encrypted.length).put(head).put(encrypted).array();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("bug: the JDK lacks AES-GCM", e);
     }

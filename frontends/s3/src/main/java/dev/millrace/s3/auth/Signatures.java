@@ -54,7 +54,7 @@ public final class Signatures {
           .withResolverStyle(ResolverStyle.STRICT);
 
   /// The signature details that a request states, before they are verified.
-  private record Claim(
+  private record UnverifiedSignature(
       Signer.Kind kind,
       Credential credential,
       String time,
@@ -98,7 +98,7 @@ public final class Signatures {
     if (header.orElse("").startsWith(SignatureV2.SCHEME)) {
       return verifyV2(request, header.orElseThrow(), address);
     }
-    Claim claim =
+    UnverifiedSignature unverified =
         query
             ? inQuery(request)
             : inHeader(
@@ -106,7 +106,7 @@ public final class Signatures {
                 header.orElseThrow(),
                 Credential.S3,
                 request.header(CONTENT_SHA256).orElse(HASH_OF_NOTHING));
-    return verify(request, claim, address);
+    return verify(request, unverified, address);
   }
 
   private Signer verifyV2(S3Request request, String header, String address) {
@@ -139,26 +139,27 @@ public final class Signatures {
     return signer;
   }
 
-  private Signer verify(S3Request request, Claim claim, String address) {
-    List<String> unsigned = unsignedHeaders(request, claim);
-    S3Access.Key key = access.key(claim.credential.accessKey(), address);
-    SigningKey signing = signingKey(claim.credential, key);
-    String scope = claim.credential.scope();
+  private Signer verify(S3Request request, UnverifiedSignature unverified, String address) {
+    List<String> unsigned = unsignedHeaders(request, unverified);
+    S3Access.Key key = access.key(unverified.credential.accessKey(), address);
+    SigningKey signing = signingKey(unverified.credential, key);
+    String scope = unverified.credential.scope();
     for (String path : CanonicalRequest.paths(request)) {
       String digest =
           SigningKey.sha256(
-              CanonicalRequest.of(request, path, claim.signedHeaders, claim.payloadHash));
+              CanonicalRequest.of(request, path, unverified.signedHeaders, unverified.payloadHash));
       if (signing.signed(
-          String.join("\n", SigningKey.ALGORITHM, claim.time, scope, digest), claim.signature)) {
+          String.join("\n", SigningKey.ALGORITHM, unverified.time, scope, digest),
+          unverified.signature)) {
         return new Signer(
             key,
-            claim.kind,
-            Optional.of(new ChunkSignatures(signing, claim.time, scope, claim.signature)),
+            unverified.kind,
+            Optional.of(new ChunkSignatures(signing, unverified.time, scope, unverified.signature)),
             unsigned);
       }
     }
     if (!request.reads()
-        && claim.payloadHash.equals(HASH_OF_NOTHING)
+        && unverified.payloadHash.equals(HASH_OF_NOTHING)
         && request.header(CONTENT_SHA256).isEmpty()) {
       throw S3Error.SIGNATURE_DOES_NOT_MATCH.exception(
           "The signature does not match: check the secret key, and send " + CONTENT_SHA256);
@@ -212,7 +213,8 @@ public final class Signatures {
         _ -> new SigningKey(key.secret(), credential.scope()));
   }
 
-  private Claim inHeader(S3Request request, String header, String service, String payloadHash) {
+  private UnverifiedSignature inHeader(
+      S3Request request, String header, String service, String payloadHash) {
     if (!header.startsWith(SigningKey.ALGORITHM + " ")) {
       throw header.isEmpty() ? S3Error.ACCESS_DENIED.exception() : unsupported();
     }
@@ -242,7 +244,7 @@ public final class Signatures {
                     "The request needs a valid x-amz-date or Date header"));
     requireRecent(millis);
     String time = stamp.orElseGet(() -> TIME.format(Instant.ofEpochMilli(millis)));
-    return new Claim(
+    return new UnverifiedSignature(
         Signer.Kind.HEADER,
         Credential.parse(
             field.apply("Credential"), time, service, S3Error.AUTHORIZATION_HEADER_MALFORMED),
@@ -252,7 +254,7 @@ public final class Signatures {
         field.apply("Signature"));
   }
 
-  private Claim inQuery(S3Request request) {
+  private UnverifiedSignature inQuery(S3Request request) {
     S3Error malformed = S3Error.AUTHORIZATION_QUERY_PARAMETERS_ERROR;
     Function<String, String> field =
         name ->
@@ -278,7 +280,7 @@ public final class Signatures {
     String signedHeaders = field.apply("X-Amz-SignedHeaders");
     Optional<String> signedHash =
         signedHeaders.contains(CONTENT_SHA256) ? request.header(CONTENT_SHA256) : Optional.empty();
-    return new Claim(
+    return new UnverifiedSignature(
         Signer.Kind.QUERY,
         Credential.parse(field.apply("X-Amz-Credential"), time, Credential.S3, malformed),
         time,
@@ -289,8 +291,8 @@ public final class Signatures {
 
   /// Returns the `x-amz-` headers that are neither listed as signed nor included in the signed
   /// query.
-  private static List<String> unsignedHeaders(S3Request request, Claim claim) {
-    List<String> signed = List.of(claim.signedHeaders.split(";", -1));
+  private static List<String> unsignedHeaders(S3Request request, UnverifiedSignature unverified) {
+    List<String> signed = List.of(unverified.signedHeaders.split(";", -1));
     if (!signed.contains("host")) {
       throw S3Error.ACCESS_DENIED.exception("The header host must be signed");
     }

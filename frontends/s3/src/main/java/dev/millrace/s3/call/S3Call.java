@@ -57,7 +57,7 @@ public final class S3Call {
   private final Signer signer;
   private final Payload body;
   private final S3Access access;
-  private final Map<String, String> answerHeaders;
+  private final Map<String, String> responseHeaders;
   private final Clock clock;
   private Caller caller;
 
@@ -66,16 +66,16 @@ public final class S3Call {
 
   private @Nullable Millrace permitted;
   private Optional<S3Action> action = Optional.empty();
-  private Optional<Function<Map<String, String>, Response>> ownAnswer = Optional.empty();
+  private Optional<Function<Map<String, String>, Response>> ownResponse = Optional.empty();
 
-  /// @param answerHeaders the headers to send with any response, including an error
+  /// @param responseHeaders the headers to send with any response, including an error
   public S3Call(
       Exchange exchange,
       S3Request request,
       Signer signer,
       Payload body,
       S3Access access,
-      Map<String, String> answerHeaders,
+      Map<String, String> responseHeaders,
       Clock clock) {
     this.clock = clock;
     this.exchange = exchange;
@@ -85,7 +85,7 @@ public final class S3Call {
     this.judged = request;
     this.body = body;
     this.access = access;
-    this.answerHeaders = answerHeaders;
+    this.responseHeaders = responseHeaders;
   }
 
   /// Returns this node's time, which other cluster members may correct.
@@ -160,7 +160,7 @@ public final class S3Call {
 
   /// Overrides a header's value for policy conditions, for cases where the effective value comes
   /// from somewhere else.
-  public void judgeBy(String header, Optional<String> value) {
+  public void overrideConditionHeader(String header, Optional<String> value) {
     Map<String, String> headers = new HashMap<>(judged.headers());
     headers.compute(header, (_, _) -> value.orElse(null));
     judged = judged.with(headers);
@@ -284,37 +284,37 @@ public final class S3Call {
   }
 
   /// Adds a header to the response, even if that is an error.
-  public void answerHeader(String name, String value) {
-    answerHeaders.put(name, value);
+  public void responseHeader(String name, String value) {
+    responseHeaders.put(name, value);
   }
 
   /// Sends a response without a body.
-  public void answer(int status) {
+  public void respond(int status) {
     exchange.respond(
-        ownAnswer
-            .map(it -> it.apply(answerHeaders))
-            .orElseGet(() -> new Response(status, answerHeaders, EMPTY)));
+        ownResponse
+            .map(it -> it.apply(responseHeaders))
+            .orElseGet(() -> new Response(status, responseHeaders, EMPTY)));
   }
 
   /// Replaces the handler's bodiless response with one built from its headers.
-  public void answerWith(Function<Map<String, String>, Response> answer) {
-    ownAnswer = Optional.of(answer);
+  public void replaceResponse(Function<Map<String, String>, Response> response) {
+    ownResponse = Optional.of(response);
   }
 
   /// Sends an XML document with status 200.
-  public void answer(XmlWriter document) {
-    answer(200, XmlWriter.MEDIA_TYPE, document.bytes());
+  public void respond(XmlWriter document) {
+    respond(200, XmlWriter.MEDIA_TYPE, document.bytes());
   }
 
-  public void answer(int status, String mediaType, byte[] bytes) {
-    answerHeader("Content-Type", mediaType);
-    exchange.respond(new Response(status, answerHeaders, bytes));
+  public void respond(int status, String mediaType, byte[] bytes) {
+    responseHeader("Content-Type", mediaType);
+    exchange.respond(new Response(status, responseHeaders, bytes));
   }
 
   /// Sends a response with status 200 and a body of unknown length.
   public void stream(String mediaType, BodyWriter writer) {
-    answerHeader("Content-Type", mediaType);
-    exchange.respond(200, answerHeaders, OptionalLong.empty(), writer);
+    responseHeader("Content-Type", mediaType);
+    exchange.respond(200, responseHeaders, OptionalLong.empty(), writer);
   }
 
   /// Sends an object's content. For `HEAD`, `writer` isn't called.
@@ -323,9 +323,9 @@ public final class S3Call {
   /// scripts in the object from running.
   ///
   /// @param headers the object's headers, which are omitted if the response turns into an error
-  public void answer(int status, Map<String, String> headers, long length, BodyWriter writer) {
+  public void respond(int status, Map<String, String> headers, long length, BodyWriter writer) {
 
-    Map<String, String> all = new HashMap<>(answerHeaders);
+    Map<String, String> all = new HashMap<>(responseHeaders);
     all.putAll(headers);
     all.put(
         "Content-Security-Policy", ContentSandbox.policy(headers.getOrDefault("content-type", "")));

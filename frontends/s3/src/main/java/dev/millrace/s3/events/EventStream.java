@@ -29,8 +29,8 @@ public final class EventStream {
             call.parameter("suffix").orElse(""));
     var _ = call.access().listedKeys();
     try (BucketEvents.Watch watch = call.access().watch(filter)) {
-      call.answerHeader("Cache-Control", "no-cache");
-      call.answerHeader("X-Accel-Buffering", "no");
+      call.responseHeader("Cache-Control", "no-cache");
+      call.responseHeader("X-Accel-Buffering", "no");
       call.stream("text/event-stream", body -> follow(call, watch, body));
     }
   }

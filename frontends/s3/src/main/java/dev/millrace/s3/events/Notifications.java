@@ -40,7 +40,7 @@ public final class Notifications {
       }
       xml.close();
     }
-    call.answer(xml);
+    call.respond(xml);
   }
 
   private static void addRule(XmlWriter xml, String name, String value) {
@@ -62,7 +62,7 @@ public final class Notifications {
           "A bucket can have " + MAX_ENTRIES + " notifications");
     }
     call.access().setNotifications(entries.stream().map(Notifications::read).toList());
-    call.answer(200);
+    call.respond(200);
   }
 
   private static BucketEvents.Notification read(XmlElement entry) {

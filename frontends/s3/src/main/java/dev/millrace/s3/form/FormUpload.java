@@ -155,7 +155,7 @@ public final class FormUpload {
   ///
   /// @param bucketUrl the URL to which the form was sent
   /// @param headers the headers of the `PutObject` response
-  public Response answer(String bucketUrl, Map<String, String> headers) {
+  public Response response(String bucketUrl, Map<String, String> headers) {
     String etag = headers.getOrDefault("ETag", "");
     String redirect =
         fields.getOrDefault("success_action_redirect", fields.getOrDefault("redirect", ""));

@@ -53,7 +53,7 @@ public final class Buckets {
           .add("CreationDate", XmlWriter.time(bucket.createdMillis()))
           .close();
     }
-    call.answer(xml);
+    call.respond(xml);
   }
 
   /// Creates a bucket. As in AWS's `us-east-1` region, creating a bucket that the caller already
@@ -95,8 +95,8 @@ public final class Buckets {
       call.permit(S3Action.PUT_BUCKET_TAGGING, call.bucket(), "", Optional.empty());
       call.millrace().bucketRules().setTags(call.bucket(), tags);
     }
-    call.answerHeader("Location", "/" + call.bucket());
-    call.answer(200);
+    call.responseHeader("Location", "/" + call.bucket());
+    call.respond(200);
   }
 
   private static XmlElement configuration(S3Call call) {
@@ -108,14 +108,14 @@ public final class Buckets {
   public static void head(S3Call call) {
     String prefix = call.parameter("prefix").orElse("");
     var _ = call.files().list(ListRequest.all(call.bucket(), prefix).limitedTo(1));
-    call.answerHeader("x-amz-bucket-region", REGION);
-    call.answer(200);
+    call.responseHeader("x-amz-bucket-region", REGION);
+    call.respond(200);
   }
 
   /// Returns an empty location, which means `us-east-1`. Millrace has no regions.
   public static void location(S3Call call) {
     var _ = call.files().objects().bucket(call.bucket());
-    call.answer(new XmlWriter("LocationConstraint"));
+    call.respond(new XmlWriter("LocationConstraint"));
   }
 
   public static void delete(S3Call call) {
@@ -128,12 +128,12 @@ public final class Buckets {
       throw e;
     }
     call.access().changed();
-    call.answer(204);
+    call.respond(204);
   }
 
   public static void getVersioning(S3Call call) {
     var xml = new XmlWriter("VersioningConfiguration");
-    call.answer(
+    call.respond(
         switch (call.files().objects().bucket(call.bucket()).settings().versioning()) {
           case ENABLED -> xml.add("Status", "Enabled");
           case SUSPENDED -> xml.add("Status", "Suspended");
@@ -168,6 +168,6 @@ public final class Buckets {
                   }
                   return settings.with(next);
                 });
-    call.answer(200);
+    call.respond(200);
   }
 }

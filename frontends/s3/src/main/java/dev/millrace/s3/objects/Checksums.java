@@ -49,7 +49,7 @@ final class Checksums {
     return checksum.composite() ? COMPOSITE : FULL;
   }
 
-  static void announce(Checksum checksum, BiConsumer<String, String> headers) {
+  static void addResponseHeaders(Checksum checksum, BiConsumer<String, String> headers) {
     headers.accept(algorithm(checksum).header(), checksum.value());
     headers.accept(TYPE, type(checksum));
   }

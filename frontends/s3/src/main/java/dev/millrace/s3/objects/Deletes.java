@@ -40,9 +40,9 @@ public final class Deletes {
     ObjectStore.Deleted deleted =
         call.files().objects().delete(Versions.ref(call), condition, bypass);
     Optional<String> marker = marker(deleted, named);
-    marker.ifPresent(_ -> call.answerHeader("x-amz-delete-marker", "true"));
-    marker.or(() -> named).ifPresent(id -> call.answerHeader("x-amz-version-id", id));
-    call.answer(204);
+    marker.ifPresent(_ -> call.responseHeader("x-amz-delete-marker", "true"));
+    marker.or(() -> named).ifPresent(id -> call.responseHeader("x-amz-version-id", id));
+    call.respond(204);
   }
 
   /// The id of the delete marker that was added or removed.
@@ -86,7 +86,7 @@ public final class Deletes {
         xml.close();
       }
     }
-    call.answer(xml);
+    call.respond(xml);
   }
 
   private static Optional<String> version(XmlElement object) {
@@ -100,8 +100,8 @@ public final class Deletes {
         object.only("Key", "VersionId", "ETag", "Size", "LastModifiedTime").required("Key").text();
     Optional<String> version = version(object);
     ObjectCondition condition = Conditions.of(object);
-    call.judgeBy("if-match", object.text("ETag"));
-    call.judgeBy("if-none-match", Optional.empty());
+    call.overrideConditionHeader("if-match", object.text("ETag"));
+    call.overrideConditionHeader("if-none-match", Optional.empty());
     try {
       var ref =
           new ObjectRef(call.bucket(), S3Request.objectKey(name), version.map(Versions::parse));

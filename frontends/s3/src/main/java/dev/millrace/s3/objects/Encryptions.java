@@ -93,20 +93,20 @@ public final class Encryptions {
     return key;
   }
 
-  static void announce(S3Call call, Encryption encryption) {
+  static void addResponseHeaders(S3Call call, Encryption encryption) {
     switch (encryption.kind()) {
       case NONE -> {}
-      case MANAGED -> call.answerHeader(HEADER, AES);
+      case MANAGED -> call.responseHeader(HEADER, AES);
       case NAMED -> {
-        call.answerHeader(HEADER, KMS);
+        call.responseHeader(HEADER, KMS);
         if (!encryption.key().isEmpty()) {
-          call.answerHeader(KEY_NAME, encryption.key());
+          call.responseHeader(KEY_NAME, encryption.key());
         }
       }
       case CUSTOMER -> {
-        call.answerHeader(CUSTOMER + "algorithm", AES);
+        call.responseHeader(CUSTOMER + "algorithm", AES);
         call.header(CUSTOMER + "key-md5")
-            .ifPresent(md5 -> call.answerHeader(CUSTOMER + "key-MD5", md5));
+            .ifPresent(md5 -> call.responseHeader(CUSTOMER + "key-MD5", md5));
       }
     }
   }
@@ -116,7 +116,7 @@ public final class Encryptions {
     if (encryption.equals(Encryption.NONE)) {
       throw S3Error.NO_SUCH_ENCRYPTION.exception();
     }
-    call.answer(
+    call.respond(
         new XmlWriter("ServerSideEncryptionConfiguration")
             .open("Rule")
             .open("ApplyServerSideEncryptionByDefault")
@@ -135,12 +135,12 @@ public final class Encryptions {
         named(
             chosen.required("SSEAlgorithm").text(),
             chosen.text("KMSMasterKeyID").filter(name -> !name.isEmpty())));
-    call.answer(200);
+    call.respond(200);
   }
 
   public static void delete(S3Call call) {
     set(call, Encryption.NONE);
-    call.answer(204);
+    call.respond(204);
   }
 
   private static void set(S3Call call, Encryption encryption) {

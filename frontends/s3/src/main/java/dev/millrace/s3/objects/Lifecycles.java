@@ -23,11 +23,12 @@ public final class Lifecycles {
   private Lifecycles() {}
 
   /// Adds the `x-amz-expiration` header, which says when a current version will expire.
-  static void announce(S3Call call, ObjectInfo version) {
-    announce(call, version, call.millrace().bucketRules().recentLifecycle(version.bucket()));
+  static void addExpirationHeader(S3Call call, ObjectInfo version) {
+    addExpirationHeader(
+        call, version, call.millrace().bucketRules().recentLifecycle(version.bucket()));
   }
 
-  static void announce(S3Call call, ObjectInfo version, List<LifecycleRule> rules) {
+  static void addExpirationHeader(S3Call call, ObjectInfo version, List<LifecycleRule> rules) {
     rules.stream()
         .filter(rule ->
             rule.covers(version.key().value(), version.sizeBytes())
@@ -39,7 +40,7 @@ public final class Lifecycles {
                 .stream())
         .min(Map.Entry.comparingByKey())
         .ifPresent(first ->
-            call.answerHeader(
+            call.responseHeader(
                 "x-amz-expiration",
                 "expiry-date=\""
                     + HttpDate.format(first.getKey())
@@ -75,7 +76,7 @@ public final class Lifecycles {
               xml.open("AbortIncompleteMultipartUpload").add("DaysAfterInitiation", days).close());
       xml.close();
     }
-    call.answer(xml);
+    call.respond(xml);
   }
 
   private static void write(XmlWriter xml, LifecycleRule.Filter filter) {
@@ -122,11 +123,11 @@ public final class Lifecycles {
           "Each rule needs an ID of its own, of at most " + ID_CHARS + " characters");
     }
     call.millrace().bucketRules().setLifecycle(call.bucket(), rules);
-    call.answer(200);
+    call.respond(200);
   }
 
   public static void delete(S3Call call) {
     call.millrace().bucketRules().setLifecycle(call.bucket(), List.of());
-    call.answer(204);
+    call.respond(204);
   }
 }

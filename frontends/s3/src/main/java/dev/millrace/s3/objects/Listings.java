@@ -85,7 +85,7 @@ public final class Listings {
         .add("Prefix", listing.prefix)
         .add("Marker", listing.shown(call.parameter("marker").orElse("")))
         .add("NextMarker", page.next().map(next -> listing.shown(next.key())));
-    listing.answer(page, false, true);
+    listing.respond(page, false, true);
   }
 
   public static void objectsV2(S3Call call) {
@@ -111,7 +111,7 @@ public final class Listings {
                     Base64.getUrlEncoder()
                         .withoutPadding()
                         .encodeToString(next.key().getBytes(UTF_8))));
-    listing.answer(page, false, call.parameter("fetch-owner").orElse("").equalsIgnoreCase("true"));
+    listing.respond(page, false, call.parameter("fetch-owner").orElse("").equalsIgnoreCase("true"));
   }
 
   private static String keyOfToken(String token) {
@@ -137,13 +137,13 @@ public final class Listings {
         .add("VersionIdMarker", version.orElse(""))
         .add("NextKeyMarker", page.next().map(next -> listing.shown(next.key())))
         .add("NextVersionIdMarker", page.next().flatMap(ListRequest.Cursor::version));
-    listing.answer(page, true, true);
+    listing.respond(page, true, true);
   }
 
   /// Writes the entries and sends the response. A lost version gets a different ETag and a size
   /// that is one byte larger. If it looked equal to its original, a client would skip that file or
   /// delete it.
-  private void answer(ListPage page, boolean versions, boolean owner) {
+  private void respond(ListPage page, boolean versions, boolean owner) {
     List<ObjectRef> stored =
         page.entries().stream()
             .filter(entry -> entry.sizeBytes() > 0)
@@ -172,7 +172,7 @@ public final class Listings {
       xml.close();
     }
     page.commonPrefixes().forEach(this::addFolder);
-    call.answer(xml);
+    call.respond(xml);
   }
 
   private void addFolder(String folder) {
@@ -218,7 +218,7 @@ public final class Listings {
     folders.forEach(this::addFolder);
     last.ifPresent(
         at -> xml.add("NextKeyMarker", shown(at.key())).add("NextUploadIdMarker", at.version()));
-    call.answer(xml.add("IsTruncated", more && most > 0));
+    call.respond(xml.add("IsTruncated", more && most > 0));
   }
 
   private Optional<String> folder(String key) {

@@ -113,7 +113,7 @@ public final class Locks {
                 .open("DefaultRetention")
                 .add("Mode", it.mode().name())
                 .add(it.years() ? "Years" : "Days", it.count()));
-    call.answer(xml);
+    call.respond(xml);
   }
 
   public static void putConfiguration(S3Call call) {
@@ -136,7 +136,7 @@ public final class Locks {
                   }
                   return settings.locking(retention);
                 });
-    call.answer(200);
+    call.respond(200);
   }
 
   public static void getRetention(S3Call call) {
@@ -147,7 +147,7 @@ public final class Locks {
             .lock()
             .retention()
             .orElseThrow(S3Error.NO_SUCH_RETENTION::exception);
-    call.answer(
+    call.respond(
         new XmlWriter("Retention")
             .add("Mode", retention.mode().name())
             .add("RetainUntilDate", XmlWriter.time(retention.untilMillis())));
@@ -170,7 +170,7 @@ public final class Locks {
 
   public static void getLegalHold(S3Call call) {
     requireEnabled(call);
-    call.answer(
+    call.respond(
         new XmlWriter("LegalHold")
             .add("Status", Versions.stat(call).details().lock().legalHold() ? "ON" : "OFF"));
   }
@@ -184,7 +184,7 @@ public final class Locks {
   }
 
   private static void amend(S3Call call, Amendment amendment) {
-    Versions.announce(call, call.files().objects().amend(Versions.ref(call), amendment));
-    call.answer(200);
+    Versions.addVersionHeader(call, call.files().objects().amend(Versions.ref(call), amendment));
+    call.respond(200);
   }
 }

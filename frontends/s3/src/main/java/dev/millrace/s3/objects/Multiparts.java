@@ -59,12 +59,12 @@ public final class Multiparts {
                         .withContent(kind, List.of())
                         .withAcl(Acls.ofNewUpload(call, asked.details().acl())),
                     asked.customerKey()));
-    Encryptions.announce(call, upload.details().encryption());
+    Encryptions.addResponseHeaders(call, upload.details().encryption());
     kind.ifPresent(it -> {
-      call.answerHeader(Checksums.ALGORITHM, it.algorithm());
-      call.answerHeader(Checksums.TYPE, Checksums.type(it));
+      call.responseHeader(Checksums.ALGORITHM, it.algorithm());
+      call.responseHeader(Checksums.TYPE, Checksums.type(it));
     });
-    call.answer(
+    call.respond(
         named(call, "InitiateMultipartUploadResult").add("UploadId", upload.id().toString()));
   }
 
@@ -100,7 +100,7 @@ public final class Multiparts {
   private static Optional<Bytes> key(S3Call call, MultipartUpload upload) {
     Optional<Bytes> key =
         Encryptions.keyFor(call, Encryptions.CUSTOMER, upload.details().encryption());
-    Encryptions.announce(call, upload.details().encryption());
+    Encryptions.addResponseHeaders(call, upload.details().encryption());
     return key;
   }
 
@@ -121,15 +121,15 @@ public final class Multiparts {
               return upload.put(number, NewObjects.body(call), key(call, upload));
             });
     part.checksum()
-        .ifPresent(it -> call.answerHeader(Checksums.algorithm(it).header(), it.value()));
-    call.answerHeader("ETag", Versions.quoted(part.etag()));
-    call.answer(200);
+        .ifPresent(it -> call.responseHeader(Checksums.algorithm(it).header(), it.value()));
+    call.responseHeader("ETag", Versions.quoted(part.etag()));
+    call.respond(200);
   }
 
   /// Copies data into a part. The bytes are rewritten, because each upload has its own data key.
   public static void copyPart(S3Call call) {
     int number = Parameters.partNumber(call.parameter("partNumber").orElse(""));
-    Source source = Source.of(call);
+    CopySourceVersion source = CopySourceVersion.of(call);
     ByteRange range =
         call.header("x-amz-copy-source-range")
             .map(text -> range(text, source.info()))
@@ -149,7 +149,7 @@ public final class Multiparts {
             .add("ETag", Versions.quoted(part.etag()))
             .add("LastModified", XmlWriter.time(part.createdMillis()));
     Checksums.add(xml, part.checksum());
-    call.answer(xml);
+    call.respond(xml);
   }
 
   private static ByteRange range(String text, ObjectInfo source) {
@@ -176,13 +176,13 @@ public final class Multiparts {
                   condition);
             },
             () -> completed(call, listed));
-    NewObjects.announce(call, stored);
+    NewObjects.addResponseHeaders(call, stored);
     XmlWriter xml =
         named(call, "CompleteMultipartUploadResult")
             .add("Location", call.url())
             .add("ETag", Versions.quoted(stored.etag()));
     Checksums.add(xml, stored.details().checksum());
-    call.answer(xml.add("ChecksumType", stored.details().checksum().map(Checksums::type)));
+    call.respond(xml.add("ChecksumType", stored.details().checksum().map(Checksums::type)));
   }
 
   /// Checks the customer-provided key. As in AWS, a completion without checksums may omit it.
@@ -328,7 +328,7 @@ public final class Multiparts {
               upload.abort();
               return upload;
             });
-    call.answer(204);
+    call.respond(204);
   }
 
   public static void listParts(S3Call call) {
@@ -363,6 +363,6 @@ public final class Multiparts {
       Checksums.add(xml, part.checksum());
       xml.close();
     }
-    call.answer(xml);
+    call.respond(xml);
   }
 }

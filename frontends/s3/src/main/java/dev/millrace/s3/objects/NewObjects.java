@@ -144,9 +144,9 @@ public final class NewObjects {
   }
 
   /// Adds the headers that describe a version which was just stored.
-  public static void announce(S3Call call, ObjectInfo stored) {
-    Versions.announce(call, stored);
-    Encryptions.announce(call, stored.details().encryption());
-    Lifecycles.announce(call, stored);
+  public static void addResponseHeaders(S3Call call, ObjectInfo stored) {
+    Versions.addVersionHeader(call, stored);
+    Encryptions.addResponseHeaders(call, stored.details().encryption());
+    Lifecycles.addExpirationHeader(call, stored);
   }
 }

@@ -60,8 +60,8 @@ public final class ObjectReads {
     Map<String, String> headers = describe(call, info);
     if (!Conditions.wanted(call, "", info)) {
       headers.keySet().retainAll(Set.of("ETag", "Last-Modified", "cache-control", "expires"));
-      headers.forEach(call::answerHeader);
-      call.answer(304);
+      headers.forEach(call::responseHeader);
+      call.respond(304);
       return;
     }
     Selection selection =
@@ -89,9 +89,9 @@ public final class ObjectReads {
                 + "/"
                 + info.sizeBytes());
       }
-      Encryptions.announce(call, info.details().encryption());
-      Lifecycles.announce(call, info, lifecycle);
-      call.answer(
+      Encryptions.addResponseHeaders(call, info.details().encryption());
+      Lifecycles.addExpirationHeader(call, info, lifecycle);
+      call.respond(
           selection.range().isPresent() ? 206 : 200, headers, part.length(), object::writeTo);
     }
   }
@@ -208,8 +208,8 @@ public final class ObjectReads {
     if (wanted.contains("ObjectSize")) {
       xml.add("ObjectSize", info.sizeBytes());
     }
-    call.answerHeader("Last-Modified", HttpDate.format(info.createdMillis()));
-    call.answer(xml);
+    call.responseHeader("Last-Modified", HttpDate.format(info.createdMillis()));
+    call.respond(xml);
   }
 
   private static void parts(S3Call call, ObjectInfo info, XmlWriter xml) {

@@ -27,19 +27,19 @@ public final class ObjectWrites {
     ObjectStore.Body body = NewObjects.body(call);
     ObjectCondition condition = Conditions.ofWrite(call);
     ObjectInfo stored = call.files().objects().put(object, body, condition);
-    NewObjects.announce(call, stored);
+    NewObjects.addResponseHeaders(call, stored);
     stored
         .details()
         .checksum()
-        .ifPresent(checksum -> Checksums.announce(checksum, call::answerHeader));
-    call.answerHeader("ETag", Versions.quoted(stored.etag()));
-    call.answer(200);
+        .ifPresent(checksum -> Checksums.addResponseHeaders(checksum, call::responseHeader));
+    call.responseHeader("ETag", Versions.quoted(stored.etag()));
+    call.respond(200);
   }
 
   /// Copies an object by reference, unless a customer-provided key or a different checksum requires
   /// reading the data.
   public static void copy(S3Call call) {
-    Source source = Source.of(call);
+    CopySourceVersion source = CopySourceVersion.of(call);
     ObjectStore.NewObject object = copyOf(call, source.info());
     Optional<ChecksumAlgorithm> had = source.info().details().checksum().map(Checksums::algorithm);
     Optional<ChecksumAlgorithm> wanted =
@@ -50,13 +50,13 @@ public final class ObjectWrites {
         source.key().isEmpty() && object.customerKey().isEmpty() && wanted.equals(had)
             ? objects.copy(source.info().ref(), object, condition)
             : source.read(ByteRange.whole(), wanted, body -> objects.put(object, body, condition));
-    NewObjects.announce(call, stored);
+    NewObjects.addResponseHeaders(call, stored);
     XmlWriter xml =
         new XmlWriter("CopyObjectResult")
             .add("ETag", Versions.quoted(stored.etag()))
             .add("LastModified", XmlWriter.time(stored.createdMillis()));
     Checksums.add(xml, stored.details().checksum());
-    call.answer(xml.add("ChecksumType", stored.details().checksum().map(Checksums::type)));
+    call.respond(xml.add("ChecksumType", stored.details().checksum().map(Checksums::type)));
   }
 
   private static ObjectStore.NewObject copyOf(S3Call call, ObjectInfo source) {

@@ -43,20 +43,20 @@ public final class Tags {
     return TagXml.read(call.xml("Tagging").required("TagSet").only("Tag"));
   }
 
-  private static void answer(S3Call call, List<BucketRules.Tag> tags) {
+  private static void respond(S3Call call, List<BucketRules.Tag> tags) {
     XmlWriter xml = new XmlWriter("Tagging").open("TagSet");
     write(xml, tags);
-    call.answer(xml);
+    call.respond(xml);
   }
 
   public static void get(S3Call call) {
-    answer(call, asList(new TreeMap<>(Versions.stat(call).details().tags())));
+    respond(call, asList(new TreeMap<>(Versions.stat(call).details().tags())));
   }
 
   /// Makes policy conditions see the tags that a version will get, when they don't come from
   /// `x-amz-tagging`.
   static void judgeBy(S3Call call, Map<String, String> tags) {
-    call.judgeBy("x-amz-tagging", Optional.of(asHeader(tags)));
+    call.overrideConditionHeader("x-amz-tagging", Optional.of(asHeader(tags)));
   }
 
   static String asHeader(Map<String, String> tags) {
@@ -82,16 +82,16 @@ public final class Tags {
     judgeBy(call, tags);
     call.begin(S3Action.PUT_OBJECT_TAGGING);
     set(call, tags);
-    call.answer(200);
+    call.respond(200);
   }
 
   public static void delete(S3Call call) {
     set(call, Map.of());
-    call.answer(204);
+    call.respond(204);
   }
 
   private static void set(S3Call call, Map<String, String> tags) {
-    Versions.announce(
+    Versions.addVersionHeader(
         call, call.files().objects().amend(Versions.ref(call), new Amendment.Tags(tags)));
   }
 
@@ -100,18 +100,18 @@ public final class Tags {
     if (tags.isEmpty()) {
       throw S3Error.NO_SUCH_TAG_SET.exception();
     }
-    answer(call, tags);
+    respond(call, tags);
   }
 
   public static void putOfBucket(S3Call call) {
     List<BucketRules.Tag> tags = body(call);
     var _ = TagXml.check(tags, OF_BUCKET);
     call.millrace().bucketRules().setTags(call.bucket(), tags);
-    call.answer(204);
+    call.respond(204);
   }
 
   public static void deleteOfBucket(S3Call call) {
     call.millrace().bucketRules().setTags(call.bucket(), List.of());
-    call.answer(204);
+    call.respond(204);
   }
 }

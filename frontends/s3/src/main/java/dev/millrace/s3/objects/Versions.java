@@ -52,9 +52,9 @@ public final class Versions {
 
   /// Adds the version id to the response. The id of a null version is added only if the request
   /// specified it.
-  public static void announce(S3Call call, VersionInfo version) {
+  public static void addVersionHeader(S3Call call, VersionInfo version) {
     if (!version.nullVersion() || call.parameter("versionId").isPresent()) {
-      call.answerHeader("x-amz-version-id", text(version));
+      call.responseHeader("x-amz-version-id", text(version));
     }
   }
 
@@ -66,16 +66,16 @@ public final class Versions {
       found = call.files().objects().find(ref);
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.NO_SUCH_KEY) {
-        call.answerHeader("x-amz-delete-marker", "false");
+        call.responseHeader("x-amz-delete-marker", "false");
       }
       throw e;
     }
     if (found.info() instanceof ObjectInfo info) {
       call.confirm(info.details());
     }
-    announce(call, found.info());
+    addVersionHeader(call, found.info());
     if (found.info() instanceof DeleteMarker) {
-      call.answerHeader("x-amz-delete-marker", "true");
+      call.responseHeader("x-amz-delete-marker", "true");
       throw (ref.version().isPresent() ? S3Error.METHOD_NOT_ALLOWED : S3Error.NO_SUCH_KEY)
           .exception();
     }

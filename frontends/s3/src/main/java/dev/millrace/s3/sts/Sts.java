@@ -60,7 +60,7 @@ public final class Sts {
     return request.method().equals("POST") && request.bucket().isEmpty();
   }
 
-  public void answer(Exchange exchange, S3Request request, String requestId) {
+  public void respond(Exchange exchange, S3Request request, String requestId) {
     int status = 200;
     XmlWriter xml;
     try {

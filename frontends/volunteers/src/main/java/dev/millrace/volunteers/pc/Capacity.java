@@ -30,7 +30,8 @@ record Capacity(int slots, int places) {
               + ByteUnits.format(PROCESS_BYTES + TASK_BYTES));
     }
     int slots =
-        Math.clamp(fitting - 1, 1, Math.min((int) Math.ceil(limits.cores()), process.usual()));
+        Math.clamp(
+            fitting - 1, 1, Math.min((int) Math.ceil(limits.cores()), process.defaultCount()));
     return new Capacity(slots, Math.clamp(fitting, slots, PLACES_PER_SLOT * slots));
   }
 }

@@ -67,8 +67,9 @@ final class GatewayConnection implements AutoCloseable {
       case Packet.Task order -> start(order);
       case Packet.Cancel(long attempt) ->
           Optional.ofNullable(tasks.get(attempt)).ifPresent(VolunteerTask::cancel);
-      case Packet.OfTask answer ->
-          Optional.ofNullable(tasks.get(answer.attempt())).ifPresent(task -> task.deliver(answer));
+      case Packet.OfTask response ->
+          Optional.ofNullable(tasks.get(response.attempt()))
+              .ifPresent(task -> task.deliver(response));
       case Packet.Bye bye -> {
         goodbye = Optional.of(bye);
         channel.closed(bye.message());

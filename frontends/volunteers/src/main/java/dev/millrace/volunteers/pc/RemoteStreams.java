@@ -25,7 +25,7 @@ final class RemoteStreams {
   private final List<Segment> segments;
   private final ByteBuffer unsent = ByteBuffer.allocate(Packet.DATA_BYTES);
   private Optional<String> unsentFile = Optional.empty();
-  private int unanswered;
+  private int pending;
 
   RemoteStreams(Packet.Task order, VolunteerTask task) {
     this.attempt = order.attempt();
@@ -74,11 +74,11 @@ final class RemoteStreams {
   private void fetch(int segment, long position, ByteBuffer target) {
     int length = target.remaining();
     for (int asked = 0; target.hasRemaining(); ) {
-      if (asked < length && unanswered < Packet.CREDIT) {
+      if (asked < length && pending < Packet.CREDIT) {
         int count = Math.min(Packet.DATA_BYTES, length - asked);
         request(new Packet.Read(attempt, segment, position + asked, count));
         asked += count;
-      } else if (nextAnswer() instanceof Packet.Data(_, byte[] data)) {
+      } else if (nextResponse() instanceof Packet.Data(_, byte[] data)) {
         target.put(data);
       }
     }
@@ -111,8 +111,8 @@ final class RemoteStreams {
     if (unsent.position() == 0 && unsentFile.isEmpty()) {
       return;
     }
-    if (unanswered == Packet.CREDIT) {
-      nextAnswer();
+    if (pending == Packet.CREDIT) {
+      nextResponse();
     }
     request(
         new Packet.Output(attempt, unsentFile, Arrays.copyOf(unsent.array(), unsent.position())));
@@ -122,11 +122,11 @@ final class RemoteStreams {
 
   private void request(Packet.OfTask request) {
     task.request(request);
-    unanswered++;
+    pending++;
   }
 
-  private Packet.OfTask nextAnswer() {
-    unanswered--;
-    return task.nextAnswer();
+  private Packet.OfTask nextResponse() {
+    pending--;
+    return task.nextResponse();
   }
 }

@@ -14,7 +14,7 @@ import dev.millrace.http.tls.Fingerprint;
 import dev.millrace.model.VolunteerLimits;
 import dev.millrace.program.Instructions;
 import dev.millrace.rights.volunteers.VolunteerRecords.GatewayAddress;
-import dev.millrace.sandbox.OwnGroup;
+import dev.millrace.sandbox.ProcessCgroup;
 import dev.millrace.volunteers.packet.Packet;
 import dev.millrace.worker.slice.CpuTime;
 import dev.millrace.worker.slice.SliceGate;
@@ -64,7 +64,7 @@ public final class Volunteer {
   private final Clock clock;
   private final Capacity capacity;
   private final Semaphore places;
-  private final Pauses pauses;
+  private final PausePolicy pausePolicy;
   private final CountDownLatch stopped = new CountDownLatch(1);
 
   /// The known gateways, with the next one to try at the front.
@@ -86,7 +86,7 @@ public final class Volunteer {
     this.clock = clock;
     this.capacity = Capacity.of(settings.limits(), Slots.ofThisProcess());
     this.places = new Semaphore(capacity.places());
-    this.pauses = new Pauses(settings.limits(), Usage.measure(clock), clock.nanoTime());
+    this.pausePolicy = new PausePolicy(settings.limits(), Usage.measure(clock), clock.nanoTime());
     this.workedNanos = clock.nanoTime() - WORKING_NANOS;
     gateways.add(settings.gateway());
   }
@@ -101,12 +101,12 @@ public final class Volunteer {
   /// @throws MillraceException when connecting again can't help
   public void run() {
     VolunteerLimits limits = settings.limits();
-    Optional<OwnGroup> group =
+    Optional<ProcessCgroup> processCgroup =
         settings.controlGroup() && System.getProperty("os.name", "").equals("Linux")
-            ? Optional.of(OwnGroup.enter(limits.cores(), limits.memoryBytes()))
+            ? Optional.of(ProcessCgroup.enter(limits.cores(), limits.memoryBytes()))
             : Optional.empty();
     try {
-      boolean grouped = group.filter(OwnGroup::limitsCores).isPresent();
+      boolean grouped = processCgroup.filter(ProcessCgroup::limitsCores).isPresent();
       var throttle = new CpuThrottle(limits.cores(), Platform.CpuUsage::ofProcess, clock);
       var parts =
           new VolunteerTask.Parts(
@@ -123,7 +123,7 @@ public final class Volunteer {
         retryMillis = Math.min(2 * retryMillis, LONGEST_RETRY_MILLIS);
       } while (!stopsWithin(retryMillis / 2 / gateways.size()));
     } finally {
-      group.ifPresent(OwnGroup::close);
+      processCgroup.ifPresent(ProcessCgroup::close);
     }
   }
 
@@ -177,8 +177,8 @@ public final class Volunteer {
   }
 
   private Optional<String> pause() {
-    Optional<String> why = pauses.step(Usage.measure(clock), clock.nanoTime());
-    if (why.equals(Optional.of(Pauses.MEMORY))
+    Optional<String> why = pausePolicy.step(Usage.measure(clock), clock.nanoTime());
+    if (why.equals(Optional.of(PausePolicy.MEMORY))
         && places.availablePermits() == capacity.places()
         && collected++ % COLLECTION_TICKS == 0) {
       System.gc(); // house: only a full collection gives the heap back to the system

@@ -12,8 +12,8 @@ import dev.millrace.program.Instructions;
 import dev.millrace.program.TaskContext;
 import dev.millrace.volunteers.packet.Packet;
 import dev.millrace.volunteers.packet.PacketChannel;
-import dev.millrace.worker.slice.Pipeline;
 import dev.millrace.worker.slice.SliceGate;
+import dev.millrace.worker.slice.SlotHandle;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -42,8 +42,8 @@ final class VolunteerTask implements TaskContext {
   private final Packet.Task order;
   private final PacketChannel channel;
   private final Parts parts;
-  private final Pipeline pipeline;
-  private final BlockingQueue<Packet.OfTask> answers = new ArrayBlockingQueue<>(Packet.CREDIT);
+  private final SlotHandle handle;
+  private final BlockingQueue<Packet.OfTask> responses = new ArrayBlockingQueue<>(Packet.CREDIT);
   private final Map<String, Long> counters = new HashMap<>();
   private final Map<Class<?>, AutoCloseable> kept = new HashMap<>();
   private final byte[] buffer = new byte[(int) ByteUnits.MIB];
@@ -54,7 +54,7 @@ final class VolunteerTask implements TaskContext {
     this.order = order;
     this.channel = channel;
     this.parts = parts;
-    this.pipeline = parts.gate().pipeline(order.job(), order.priority());
+    this.handle = parts.gate().handle(order.job(), order.priority());
     this.streams = new RemoteStreams(order, this);
   }
 
@@ -63,20 +63,20 @@ final class VolunteerTask implements TaskContext {
   }
 
   /// Accepts the gateway's response to a request.
-  void deliver(Packet.OfTask answer) {
-    if (!answers.offer(answer)) {
+  void deliver(Packet.OfTask response) {
+    if (!responses.offer(response)) {
       cancel();
     }
   }
 
   void cancel() {
     cancelled = true;
-    pipeline.abandon();
+    handle.abandon();
   }
 
   /// Computes the piece, and reports the result or the failure to the gateway.
   void run() {
-    pipeline.enter();
+    handle.enter();
     try {
       check();
       Call call = parts.instructions().find(order.program()).parse(order.arguments());
@@ -94,7 +94,7 @@ final class VolunteerTask implements TaskContext {
           new Packet.Failed(
               order.attempt(), Text.printable(String.valueOf(e.getMessage()), MESSAGE_CHARS)));
     } finally {
-      pipeline.leave();
+      handle.leave();
       kept.values().forEach(VolunteerTask::close);
     }
   }
@@ -117,22 +117,23 @@ final class VolunteerTask implements TaskContext {
   }
 
   /// Waits for the response to the oldest request.
-  Packet.OfTask nextAnswer() {
-    AtomicReference<Packet.@Nullable OfTask> answer = new AtomicReference<>(answers.poll());
-    while (answer.get() == null) {
+  Packet.OfTask nextResponse() {
+    AtomicReference<Packet.@Nullable OfTask> response = new AtomicReference<>(responses.poll());
+    while (response.get() == null) {
       withoutSlot(() ->
-          Waits.uninterrupted(() -> answer.set(answers.poll(CHECK_MILLIS, TimeUnit.MILLISECONDS))));
+          Waits.uninterrupted(
+              () -> response.set(responses.poll(CHECK_MILLIS, TimeUnit.MILLISECONDS))));
       check();
     }
-    return Objects.requireNonNull(answer.get());
+    return Objects.requireNonNull(response.get());
   }
 
   @Override
   public void check() {
-    pipeline.yieldIfDue();
+    handle.yieldIfDue();
     while (!cancelled && parts.exhausted().getAsBoolean()) {
       Waits.pause("task", THROTTLED);
-      pipeline.yieldIfDue();
+      handle.yieldIfDue();
     }
     if (cancelled) {
       throw new MillraceException(ErrorCode.CANCELLED, "task: it was handed back: nothing is lost");
@@ -141,7 +142,7 @@ final class VolunteerTask implements TaskContext {
 
   @Override
   public void withoutSlot(Runnable wait) {
-    pipeline.outside(wait);
+    handle.outside(wait);
   }
 
   @Override

@@ -30,9 +30,10 @@ final class LimitsTest {
     assertThat(IntStream.range(0, 24).filter(during("22-02")::allows))
         .containsExactly(0, 1, 22, 23);
     assertThat(IntStream.range(0, 24).filter(during("21-24")::allows)).containsExactly(21, 22, 23);
-    var pauses = new Pauses(during("18-08"), new Usage(0, 0, 0, 7), 0);
-    assertThat(pauses.step(new Usage(0, 0, 0, 7), 1)).isEmpty();
-    assertThat(pauses.step(new Usage(0, 0, 0, 8), 2)).contains("it is outside the hours 18-08");
+    var pausePolicy = new PausePolicy(during("18-08"), new Usage(0, 0, 0, 7), 0);
+    assertThat(pausePolicy.step(new Usage(0, 0, 0, 7), 1)).isEmpty();
+    assertThat(pausePolicy.step(new Usage(0, 0, 0, 8), 2))
+        .contains("it is outside the hours 18-08");
     for (String wrong : List.of("8-8", "25-3", "18", "18:00-08:00")) {
       assertThatThrownBy(() -> during(wrong)).hasMessageContaining("18-08");
     }
@@ -40,24 +41,25 @@ final class LimitsTest {
 
   @Test
   void itsOwnWorkDoesNotCountAsUseOfThePc() {
-    var pauses =
-        new Pauses(
+    var pausePolicy =
+        new PausePolicy(
             new VolunteerLimits(2, ByteUnits.GIB, Optional.empty(), true),
             new Usage(0, 0, 0, 0),
             0);
-    assertThat(pauses.step(new Usage(0, 0, 0, 0), 1)).isPresent();
-    assertThat(pauses.step(new Usage(4 * SECOND, 4 * SECOND, 0, 0), 2 * SECOND)).isEmpty();
+    assertThat(pausePolicy.step(new Usage(0, 0, 0, 0), 1)).isPresent();
+    assertThat(pausePolicy.step(new Usage(4 * SECOND, 4 * SECOND, 0, 0), 2 * SECOND)).isEmpty();
     var used = new Usage(4 * SECOND, 6 * SECOND, 0, 0);
-    assertThat(pauses.step(used, 4 * SECOND)).contains("the PC is in use");
-    assertThat(pauses.step(used, 3 * SECOND + Pauses.QUIET_NANOS)).isPresent();
-    assertThat(pauses.step(used, 4 * SECOND + Pauses.QUIET_NANOS)).isEmpty();
+    assertThat(pausePolicy.step(used, 4 * SECOND)).contains("the PC is in use");
+    assertThat(pausePolicy.step(used, 3 * SECOND + PausePolicy.QUIET_NANOS)).isPresent();
+    assertThat(pausePolicy.step(used, 4 * SECOND + PausePolicy.QUIET_NANOS)).isEmpty();
   }
 
   @Test
   void itPausesBeforeItsMemoryIsUsedUp() {
-    var pauses = new Pauses(limits(1, 500), new Usage(0, 0, 0, 0), 0);
-    assertThat(pauses.step(new Usage(0, 0, 440 * ByteUnits.MIB, 0), 1)).isEmpty();
-    assertThat(pauses.step(new Usage(0, 0, 460 * ByteUnits.MIB, 0), 2)).contains(Pauses.MEMORY);
+    var pausePolicy = new PausePolicy(limits(1, 500), new Usage(0, 0, 0, 0), 0);
+    assertThat(pausePolicy.step(new Usage(0, 0, 440 * ByteUnits.MIB, 0), 1)).isEmpty();
+    assertThat(pausePolicy.step(new Usage(0, 0, 460 * ByteUnits.MIB, 0), 2))
+        .contains(PausePolicy.MEMORY);
   }
 
   @Test

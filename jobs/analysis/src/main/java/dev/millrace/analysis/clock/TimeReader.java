@@ -1,10 +1,10 @@
 package dev.millrace.analysis.clock;
 
-import dev.millrace.tables.BadRecording;
+import dev.millrace.tables.AmbiguousFileException;
 import dev.millrace.tables.DateText;
-import dev.millrace.tables.Doubt;
-import dev.millrace.tables.OpenDoubts;
+import dev.millrace.tables.FormatQuestion;
 import dev.millrace.tables.TimeFormat;
+import dev.millrace.tables.UnreadableTableException;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -92,7 +92,7 @@ public final class TimeReader {
   /// Returns the time of the next row of a series, or [DateText#NONE] if it is invalid.
   ///
   /// @param series a key that is equal for all rows of one person, or of one channel of a person
-  /// @throws OpenDoubts if the order of the rows does not determine the day or the hour
+  /// @throws AmbiguousFileException if the order of the rows does not determine the day or the hour
   public long read(long stamp, Object series, long line) {
     if (stamp == NONE) {
       return NONE;
@@ -124,7 +124,8 @@ public final class TimeReader {
   private SeriesState state(Object series) {
     if (!series.equals(lastSeries)) {
       if (states.size() > MAX_SERIES) {
-        throw new BadRecording(file, "it has too many persons and channels", "split the file");
+        throw new UnreadableTableException(
+            file, "it has too many persons and channels", "split the file");
       }
 
       current = states.computeIfAbsent(series, _ -> new SeriesState());
@@ -159,20 +160,20 @@ public final class TimeReader {
     long step = next - state.last;
     boolean setBack = step >= -HOUR && state.step > 0 && state.step <= MINUTE;
     if ((step < -REPEAT && !setBack) || (step > day / 2 && state.step < 0)) {
-      throw new OpenDoubts(
+      throw new AmbiguousFileException(
           file,
           List.of(
-              new Doubt(
+              new FormatQuestion(
                   "clock.format",
                   "line %s has '%s' without a date, and the order of the rows does not show its day"
                       .formatted(line, LocalTime.ofNanoOfDay(time * 1000)),
                   List.of(
-                      new Doubt.Choice(
+                      new FormatQuestion.Choice(
                           TimeFormat.TIME_OF_DAY_OLDEST_FIRST.word(),
                           "each step back begins a new day"),
-                      new Doubt.Choice(
+                      new FormatQuestion.Choice(
                           TimeFormat.TIME_OF_DAY_NEWEST_FIRST.word(), "the rows go back in time"),
-                      new Doubt.Choice(
+                      new FormatQuestion.Choice(
                           TimeFormat.TIME_OF_DAY_UNORDERED.word(), "all rows are of one day")))));
     }
     return next;
@@ -236,16 +237,16 @@ public final class TimeReader {
       LocalDateTime local = local(time);
       for (String name : ZONES_WITH_SUMMER_TIME) {
         if (ZoneId.of(name).getRules().getValidOffsets(local).size() > 1) {
-          throw new OpenDoubts(
+          throw new AmbiguousFileException(
               file,
               List.of(
-                  new Doubt(
+                  new FormatQuestion(
                       "clock.zone",
                       "line %s goes back to %s, as at the end of daylight saving time, and the time zone is not known"
                           .formatted(line, local),
                       List.of(
-                          new Doubt.Choice(name, "or the zone in which it was recorded"),
-                          new Doubt.Choice("UTC", "the clock was not changed")))));
+                          new FormatQuestion.Choice(name, "or the zone in which it was recorded"),
+                          new FormatQuestion.Choice("UTC", "the clock was not changed")))));
         }
       }
     }

@@ -34,13 +34,13 @@ final class EcgChecks {
   /// The minimum usable duration, chosen to accept a standard ten-second resting ECG.
   private static final double MIN_SECONDS = 9;
 
-  private final Attention attention;
+  private final ReviewAssessor assessor;
 
-  EcgChecks(Attention attention) {
-    this.attention = attention;
+  EcgChecks(ReviewAssessor assessor) {
+    this.assessor = assessor;
   }
 
-  void judge(EcgSummary ecg) {
+  void assess(EcgSummary ecg) {
     Optional<Report.Burden> limits = ecg.rate().flatMap(Report.Sign::burden);
     double low = limits.flatMap(Report.Burden::low).orElse(LOW_RATE);
     double high = limits.flatMap(Report.Burden::high).orElse(HIGH_RATE);
@@ -63,7 +63,7 @@ final class EcgChecks {
       find(
           false,
           early,
-          Wording.percent(early) + " of the beats are early" + kinds,
+          FindingFormatter.percent(early) + " of the beats are early" + kinds,
           Optional.empty());
     }
     ecg.events()
@@ -76,15 +76,16 @@ final class EcgChecks {
           }
           judgeRuns(events, (double) ecg.normalBeats() < MIN_NORMAL * (double) ecg.beats());
         });
-    ecg.quality().ifPresent(quality -> judge(ecg, quality));
+    ecg.quality().ifPresent(quality -> assess(ecg, quality));
   }
 
   private void judgeRate(Report.Sign rate) {
-    new LimitChecks(attention, Summaries.ECG, "Heart rate", rate).judge();
+    new LimitChecks(assessor, Summaries.ECG, "Heart rate", rate).assess();
     rate.lapses()
         .flatMap(Report.Lapses::gap)
         .ifPresent(gap ->
-            attention.obstacle(0, "the ECG has no usable beats " + attention.words.stretch(gap)));
+            assessor.addDataProblem(
+                0, "the ECG has no usable beats " + assessor.words.stretch(gap)));
   }
 
   /// Returns the weight of a pause. The longer the heart does not pump, the higher the finding is
@@ -92,7 +93,7 @@ final class EcgChecks {
   private static double weightOfStop(double seconds) {
     return seconds < SEVERE_PAUSE_SECONDS
         ? 0.6 + seconds / 100
-        : 1 + (Attention.MAX_WEIGHT - 1) * seconds / (seconds + 60);
+        : 1 + (ReviewAssessor.MAX_WEIGHT - 1) * seconds / (seconds + 60);
   }
 
   private void judgePauses(Events events, EcgSummary ecg) {
@@ -117,7 +118,8 @@ final class EcgChecks {
                 pause.seconds() + pause.value() >= all.seconds() - 0.01
                     && ecg.samplesPerSecond() > 0)
             .isPresent();
-    String longest = Wording.duration(pause.value()) + " " + attention.words.at(pause) + cause;
+    String longest =
+        FindingFormatter.duration(pause.value()) + " " + assessor.words.at(pause) + cause;
     find(
         pause.value() >= SEVERE_PAUSE_SECONDS,
         weightOfStop(pause.value()),
@@ -143,7 +145,7 @@ final class EcgChecks {
         severe,
         0.4,
         "Heart rate %s to %s a minute %s"
-            .formatted(direction, Math.round(rate.value()), attention.words.at(rate)),
+            .formatted(direction, Math.round(rate.value()), assessor.words.at(rate)),
         Optional.of(rate));
   }
 
@@ -165,7 +167,7 @@ final class EcgChecks {
         .filter(run -> !ventricular.equals(Optional.of(run)))
         .ifPresent(run ->
             findRun(
-                run.isSustained() || attention.setting == Template.Setting.WARD
+                run.isSustained() || assessor.setting == Template.Setting.WARD
                     ? Severity.MODERATE
                     : Severity.MILD,
                 0.45,
@@ -176,7 +178,7 @@ final class EcgChecks {
 
   private void findRun(
       Severity severity, double weight, String kind, EcgSummary.Run run, String doubt) {
-    attention.find(
+    assessor.addFinding(
         severity,
         weight,
         Summaries.ECG,
@@ -185,7 +187,7 @@ final class EcgChecks {
                 run.beats(),
                 kind,
                 Math.round(run.rate().value()),
-                attention.words.at(run.rate()),
+                assessor.words.at(run.rate()),
                 doubt),
         Optional.of(run.rate()));
   }
@@ -204,31 +206,32 @@ final class EcgChecks {
           0.7 + 0.3 * fibrillation.burden(),
           "Irregular rhythm like atrial fibrillation %s; %s%s %% of the time%s"
               .formatted(
-                  attention.words.stretch(
+                  assessor.words.stretch(
                       new Report.Stretch(longest.from(), longest.seconds(), false)),
                   fibrillation.episodes() > 1 ? fibrillation.episodes() + " episodes, " : "",
-                  (conclusive ? "" : "at least ") + Wording.number(100 * fibrillation.burden()),
+                  (conclusive ? "" : "at least ")
+                      + FindingFormatter.number(100 * fibrillation.burden()),
                   ecg.samplesPerSecond() == 0
                           && (double) ecg.earlyBeats() >= NOTABLE_EARLY * (double) ecg.beats()
                       ? "; without an ECG, frequent premature beats can look the same"
                       : ""),
           Optional.of(longest.from()));
     } else if (share >= NOTABLE_SHARE || share * quality.seconds() >= SUSTAINED_SECONDS) {
-      attention.find(
-          attention.setting == Template.Setting.WARD || share > MAX_LEFT_OUT
+      assessor.addFinding(
+          assessor.setting == Template.Setting.WARD || share > MAX_LEFT_OUT
               ? Severity.MODERATE
               : Severity.MILD,
           share,
           Summaries.ECG,
           "Irregular rhythm in "
-              + Wording.number(100 * share)
+              + FindingFormatter.number(100 * share)
               + " % of the beats"
               + (conclusive ? "" : "; atrial fibrillation can't be ruled out at this slow rate"),
           Optional.empty());
     }
   }
 
-  private void judge(EcgSummary ecg, EcgSummary.Quality quality) {
+  private void assess(EcgSummary ecg, EcgSummary.Quality quality) {
     judgeIrregularity(ecg, quality);
     ecg.longestOscillation()
         .map(one -> new Stretch(one.from().seconds(), one.from().seconds() + one.seconds(), ""))
@@ -241,7 +244,7 @@ final class EcgChecks {
                     ? "Fast, even waves without separate beats"
                     : "Noise or fibrillation without ordinary beats"));
     if (ecg.beats() == 0) {
-      attention.obstacle(1, "no beats were found in the ECG");
+      assessor.addDataProblem(1, "no beats were found in the ECG");
       return;
     }
     // Release 0.4.0 did not count the last stretch without beats as a pause.
@@ -251,33 +254,34 @@ final class EcgChecks {
           && ecg.rate().isEmpty()) {
         findStretch(last, "No beat until the end of the recording");
       } else if (last.toSeconds() >= quality.seconds() - 1 && last.reason().equals("flat")) {
-        attention.obstacle(
+        assessor.addDataProblem(
             0,
             "the ECG ends in a flat line of "
-                + Wording.duration(last.toSeconds() - last.fromSeconds()));
+                + FindingFormatter.duration(last.toSeconds() - last.fromSeconds()));
       }
     }
 
     if (quality.pacedShare() >= NOTABLE_SHARE) {
-      attention.obstacle(
+      assessor.addDataProblem(
           quality.pacedShare(),
           "the rhythm seems to be paced in %s of the beats"
-              .formatted(Wording.percent(quality.pacedShare())));
+              .formatted(FindingFormatter.percent(quality.pacedShare())));
     }
     if (quality.leftOutShare() > MAX_LEFT_OUT) {
-      attention.obstacle(
+      assessor.addDataProblem(
           0,
-          Wording.percent(quality.leftOutShare())
+          FindingFormatter.percent(quality.leftOutShare())
               + " of the intervals are not between normal beats");
     }
-    if (quality.usableShare() < Attention.MIN_COVERAGE) {
-      attention.obstacle(
+    if (quality.usableShare() < ReviewAssessor.MIN_COVERAGE) {
+      assessor.addDataProblem(
           1 - quality.usableShare(),
-          "only " + Wording.percent(quality.usableShare()) + " of the ECG is usable");
+          "only " + FindingFormatter.percent(quality.usableShare()) + " of the ECG is usable");
     } else if (quality.usableShare() * quality.seconds() < MIN_SECONDS) {
-      attention.obstacle(0, "the ECG has only " + Wording.duration(quality.seconds()));
+      assessor.addDataProblem(
+          0, "the ECG has only " + FindingFormatter.duration(quality.seconds()));
     } else {
-      attention.checked(
+      assessor.checked(
           ecg.samplesPerSecond() > 0
               ? "ECG (rate and rhythm only)"
               : "heartbeats (rate and rhythm only)",
@@ -299,12 +303,12 @@ final class EcgChecks {
     find(
         seconds >= SEVERE_PAUSE_SECONDS,
         weightOfStop(seconds),
-        what + ": " + Wording.duration(seconds) + " " + attention.words.at(start),
+        what + ": " + FindingFormatter.duration(seconds) + " " + assessor.words.at(start),
         Optional.of(start));
   }
 
   private void find(boolean severe, double weight, String text, Optional<Point> place) {
-    attention.find(
+    assessor.addFinding(
         severe ? Severity.SEVERE : Severity.MODERATE, weight, Summaries.ECG, text, place);
   }
 }

@@ -9,23 +9,24 @@ import java.util.Optional;
 ///
 /// @param chart the name of the sign whose chart shows the finding
 /// @param name the sign's name as it appears in the finding's text
-record LimitChecks(Attention attention, String chart, String name, Report.Sign sign) {
+record LimitChecks(ReviewAssessor assessor, String chart, String name, Report.Sign sign) {
 
-  void judge() {
-    judge(true);
-    judge(false);
+  void assess() {
+    assess(true);
+    assess(false);
     if (sign.worstEpisodes().stream().allMatch(episode -> episode.severity() == Severity.MILD)) {
       sign.lapses()
           .flatMap(Report.Lapses::cutOff)
           .ifPresent(last ->
-              attention.obstacle(
+              assessor.addDataProblem(
                   0,
                   "%s is %s %s, and its values break off there"
-                      .formatted(name, Wording.number(last.value()), attention.words.at(last))));
+                      .formatted(
+                          name, FindingFormatter.number(last.value()), assessor.words.at(last))));
     }
   }
 
-  private void judge(boolean low) {
+  private void assess(boolean low) {
     long values = low ? sign.below() : sign.above();
     Optional<Report.Episode> worst =
         sign.worstEpisodes().stream().filter(episode -> episode.low() == low).findFirst();
@@ -41,13 +42,13 @@ record LimitChecks(Attention attention, String chart, String name, Report.Sign s
     if (worst.isPresent()
         && (!limit.equals(worst.map(Report.Episode::limit))
             || (own != Severity.MILD && seconds > 0))) {
-      attention.find(
+      assessor.addFinding(
           severity,
           share,
           chart,
-          attention.words.episode(name, worst.get())
+          assessor.words.episode(name, worst.get())
               + (seconds > 1.1 * worst.get().seconds()
-                  ? " (" + Wording.duration(seconds) + " in all)"
+                  ? " (" + FindingFormatter.duration(seconds) + " in all)"
                   : ""),
           worst.map(Report.Episode::worst));
       return;
@@ -60,13 +61,13 @@ record LimitChecks(Attention attention, String chart, String name, Report.Sign s
             : worst.filter(one -> seconds > 1.1 * one.seconds()).isPresent() ? " in all" : "";
     String text =
         limit
-            .map(known -> Wording.beyond(name, low, known, seconds))
+            .map(known -> FindingFormatter.beyond(name, low, known, seconds))
             .orElse(name + (low ? " under" : " over") + " its limit");
-    attention.find(
+    assessor.addFinding(
         severity,
         share,
         chart,
-        text + extent + extreme.map(point -> attention.words.extreme(low, point)).orElse(""),
+        text + extent + extreme.map(point -> assessor.words.extreme(low, point)).orElse(""),
         extreme);
   }
 }

@@ -58,7 +58,7 @@ public final class Summaries {
     }
     var period = Optional.of(charted).filter(times -> times.getCount() > 0);
     RecordingClock clock = RecordingClock.of(report.start());
-    Attention attention = Attention.of(report, person, stale);
+    ReviewAssessor assessor = ReviewAssessor.of(report, person, stale);
     return new PersonSummary(
         person.map(Report.Person::name).orElse(""),
         period
@@ -71,10 +71,10 @@ public final class Summaries {
             .map(times -> round(times.getMax() - times.getMin()))
             .or(() -> person.flatMap(Report.Person::seconds)),
         coverage(report, person),
-        attention.priority(),
-        attention.reasons(),
+        assessor.priority(),
+        assessor.reasons(),
         signs(report, person),
-        Optional.of(attention.assessment()));
+        Optional.of(assessor.assessment()));
   }
 
   /// Returns the summary of a recording whose job failed without writing a report.
@@ -142,7 +142,7 @@ public final class Summaries {
                 .put("highest_at_least", scores.highestAtLeast()))
         .ifPresent(figures -> signs.add(figures.of(NEWS2, "")));
     report.ecg().ifPresent(ecg -> signs.add(figures(ecg).of(ECG, "")));
-    signs.addAll(ScriptChecks.figures(report, person));
+    signs.addAll(ScriptFindings.figures(report, person));
     return signs;
   }
 

@@ -13,7 +13,7 @@ final class BeatLabeller {
   private static final int HELD_BEATS = 24_000;
 
   /// The number of beats of context needed on each side to label a beat.
-  private static final int MARGIN_BEATS = FastRuns.MAX_BEATS + 100;
+  private static final int MARGIN_BEATS = TachycardiaRuns.MAX_BEATS + 100;
 
   private static final int NEARBY = 8;
 
@@ -95,15 +95,15 @@ final class BeatLabeller {
   /// The statistics derived from the buffered beats, which are used to label one batch.
   private final class Series {
     private final double[] intervals = beats.stream().mapToDouble(Qrs::intervalSeconds).toArray();
-    private final int[] runs = FastRuns.lengths(intervals);
-    private final Regularity regularity = new Regularity(beats, intervals, runs);
+    private final int[] runs = TachycardiaRuns.lengths(intervals);
+    private final RhythmClassifier classifier = new RhythmClassifier(beats, intervals, runs);
 
     private final double[] usual = usualIntervals();
 
     void pass(int end) {
       for (int i = first; i < end; i++) {
         Qrs beat = beats.get(i);
-        Beat.Kind kind = regularity.kind(i);
+        Beat.Kind kind = classifier.kind(i);
         BeatLabel label = label(i, kind);
         boolean normal =
             label == BeatLabel.NORMAL
@@ -112,7 +112,7 @@ final class BeatLabeller {
                 && (kind == Beat.Kind.IRREGULAR || !(intervals[i] >= LONGEST_NN * usual[i]));
         boolean fast =
             label.isEarly()
-                || (runs[i] > 0 && kind == Beat.Kind.REGULAR && !regularity.followsBreathing(i));
+                || (runs[i] > 0 && kind == Beat.Kind.REGULAR && !classifier.followsBreathing(i));
         next.accept(
             new Beat(
                 beat.seconds(),
@@ -121,8 +121,8 @@ final class BeatLabeller {
                 label,
                 normal,
                 fast,
-                regularity.isFibrillating(i),
-                regularity.isUndecided(i),
+                classifier.isFibrillating(i),
+                classifier.isUndecided(i),
                 kind));
 
         previous = label;
@@ -137,7 +137,7 @@ final class BeatLabeller {
       Arrays.setAll(
           means,
           i -> i == 0 || runs[i] > 2 || runs[i - 1] > 2 ? Double.NaN : (at(i - 1) + at(i)) / 2);
-      return Medians.around(means, NEARBY);
+      return Medians.movingMedian(means, NEARBY);
     }
 
     private BeatLabel label(int i, Beat.Kind kind) {
@@ -149,7 +149,7 @@ final class BeatLabeller {
             ? BeatLabel.EARLY_OTHER_SHAPE
             : BeatLabel.OTHER;
       }
-      if (kind == Beat.Kind.IRREGULAR || regularity.followsBreathing(i)) {
+      if (kind == Beat.Kind.IRREGULAR || classifier.followsBreathing(i)) {
         return BeatLabel.NORMAL;
       }
       if (runs[i] > MAX_EARLY_RUN) {
@@ -186,7 +186,7 @@ final class BeatLabeller {
     /// Whether a beat with the usual shape is early. Breathing also shortens the intervals, but
     /// gradually and without a pause afterward.
     private boolean isEarly(int i) {
-      double fall = TIMES_JITTER * regularity.jitter(i);
+      double fall = TIMES_JITTER * classifier.jitter(i);
       double share = 1 - (fall < MAX_FALL ? Math.max(MIN_FALL, fall) : MAX_FALL);
       boolean sudden = !(at(i) > share * at(i - 1));
       boolean pause = !(at(i) > share * at(i + 1));
@@ -206,7 +206,7 @@ final class BeatLabeller {
     }
 
     private boolean hasOtherP(int i) {
-      return regularity.atrialLikeness(i) > SAME_P && beats.get(i).atrialLikeness() < OTHER_P;
+      return classifier.atrialLikeness(i) > SAME_P && beats.get(i).atrialLikeness() < OTHER_P;
     }
 
     private double at(int i) {

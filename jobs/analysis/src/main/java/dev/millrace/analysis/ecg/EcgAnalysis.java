@@ -4,8 +4,8 @@ import dev.millrace.analysis.io.Output;
 import dev.millrace.analysis.qrs.QrsFinder;
 import dev.millrace.analysis.report.Findings;
 import dev.millrace.analysis.template.Template;
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.CsvWriter;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.DoubleFunction;
@@ -30,7 +30,7 @@ public final class EcgAnalysis {
 
   /// @param leads the names of the leads. Only the first 12 are searched for beats
   /// @param clock formats seconds since sample 0 as a time in the recording
-  /// @throws BadRecording if beats can't be detected at this sampling rate
+  /// @throws UnreadableTableException if beats can't be detected at this sampling rate
   public EcgAnalysis(
       List<String> leads,
       double hertz,
@@ -40,7 +40,7 @@ public final class EcgAnalysis {
       Findings findings)
       throws IOException {
     if (!(hertz >= MIN_HERTZ && hertz <= MAX_HERTZ)) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           leads.getFirst(),
           "it has " + CsvWriter.plain(Figures.round(hertz)) + " samples per second",
           "give an ECG with 50 to 100,000");

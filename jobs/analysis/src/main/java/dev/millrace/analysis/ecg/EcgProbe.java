@@ -29,7 +29,7 @@ public final class EcgProbe {
       return false;
     }
     List<Qrs> beats = new ArrayList<>();
-    QrsFinder finder = new QrsFinder(1, hertz, new Coverage(beats::add, (_, _) -> {}));
+    QrsFinder finder = new QrsFinder(1, hertz, new UsableSignalTracker(beats::add, (_, _) -> {}));
     for (double sample : samples) {
       finder.add(new double[] {sample});
     }

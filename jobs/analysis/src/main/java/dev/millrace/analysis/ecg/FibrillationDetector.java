@@ -30,7 +30,7 @@ final class FibrillationDetector {
       return found;
     }
     double[] raw = IntStream.of(beats).mapToDouble(i -> intervals[i]).toArray();
-    double[] filtered = Medians.around(raw, 1);
+    double[] filtered = Medians.movingMedian(raw, 1);
     double[] differing = new double[raw.length];
     double[] changed = new double[raw.length];
     for (int n = 0; n < raw.length; n++) {

@@ -72,7 +72,7 @@ final class FibrillationEpisodes {
   }
 
   EcgSummary.AtrialFibrillation finish(double endSeconds) {
-    endEpisode(endSeconds - toSeconds < Coverage.LONGEST_INTERVAL_SECONDS);
+    endEpisode(endSeconds - toSeconds < UsableSignalTracker.LONGEST_INTERVAL_SECONDS);
     endUndecided();
     return new EcgSummary.AtrialFibrillation(
         episodes,

@@ -55,7 +55,7 @@ public final class IntervalAnalysis {
       return;
     }
     if (broken) {
-      if (begun || dueSeconds > Coverage.LONGEST_INTERVAL_SECONDS) {
+      if (begun || dueSeconds > UsableSignalTracker.LONGEST_INTERVAL_SECONDS) {
         results.listener().gap(lastSeconds, dueSeconds, "missing");
       }
       results.listener().beat(Qrs.timed(dueSeconds, Double.NaN));

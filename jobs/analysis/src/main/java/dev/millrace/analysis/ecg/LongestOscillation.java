@@ -48,10 +48,10 @@ final class LongestOscillation {
   /// Adds a stretch without beats.
   void gap(double from, double to, String reason) {
     boolean even = reason.equals(QrsFinder.OSCILLATION);
-    if (even || reason.equals(Coverage.NO_BEATS)) {
+    if (even || reason.equals(UsableSignalTracker.NO_BEATS)) {
       extend(from, to, even);
       hasGap = true;
-    } else if (to - from > 2 * Coverage.LONGEST_INTERVAL_SECONDS) {
+    } else if (to - from > 2 * UsableSignalTracker.LONGEST_INTERVAL_SECONDS) {
       ordinary = ORDINARY_BEATS;
     }
   }

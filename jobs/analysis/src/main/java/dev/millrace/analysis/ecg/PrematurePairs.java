@@ -48,7 +48,7 @@ final class PrematurePairs {
     Arrays.setAll(
         steps,
         i -> i == 0 ? Double.NaN : Math.abs(intervals[others[i]] - intervals[others[i - 1]]));
-    double[] scatter = Medians.around(steps, SCATTER_REACH);
+    double[] scatter = Medians.movingMedian(steps, SCATTER_REACH);
     List<Pair> pairs = new ArrayList<>();
     for (int i = 0, next = 0; i < intervals.length && others.length > 0; i += paired[i] ? 2 : 1) {
       while (next + 1 < others.length && others[next] < i) {
@@ -88,7 +88,7 @@ final class PrematurePairs {
     double[] means = new double[intervals.length];
     Arrays.setAll(
         means, i -> i + 1 < means.length ? (intervals[i] + intervals[i + 1]) / 2 : Double.NaN);
-    double[] usual = Medians.around(means, USUAL_REACH);
+    double[] usual = Medians.movingMedian(means, USUAL_REACH);
     boolean[] paired = new boolean[intervals.length];
     for (int i = 1; i + 1 < intervals.length; i++) {
       if (!paired[i]

@@ -28,7 +28,7 @@ final class RhythmResults {
   private final Findings findings;
   private final List<Beat> labelled = new ArrayList<>();
   private final BeatLabeller labeller = new BeatLabeller(labelled::add);
-  private final Coverage coverage;
+  private final UsableSignalTracker signalTracker;
   private final RhythmEvents events;
   private final HeartRate heartRate;
   private final FibrillationEpisodes fibrillation;
@@ -56,7 +56,7 @@ final class RhythmResults {
     this.events = new RhythmEvents(clock);
     this.heartRate = new HeartRate(template, clock);
     this.fibrillation = new FibrillationEpisodes(clock);
-    this.coverage = new Coverage(labeller::add, events::addPause);
+    this.signalTracker = new UsableSignalTracker(labeller::add, events::addPause);
     this.beatsOfLead = new long[leads.size()];
     this.table =
         output.csv(
@@ -69,7 +69,7 @@ final class RhythmResults {
   /// Returns the listener that receives the detected beats. The caller must call [#flush]
   /// regularly.
   QrsFinder.Listener listener() {
-    return coverage;
+    return signalTracker;
   }
 
   /// Writes the beats that have been labelled so far.
@@ -84,8 +84,8 @@ final class RhythmResults {
 
   /// @param seconds the length of the recording
   void finish(double seconds) throws IOException {
-    coverage.advanceTo(seconds);
-    coverage.endPause();
+    signalTracker.advanceTo(seconds);
+    signalTracker.endPause();
     labeller.finish();
     flush();
     windows.finish();
@@ -97,7 +97,7 @@ final class RhythmResults {
     findings.ecg(summary);
     EcgWarnings.of(summary, rhythm.isMostlyRegular())
         .forEach(text -> findings.warn(new Warning(Warning.ECG_FIGURES, text)));
-    EcgWarnings.ofDoubtfulWaves(coverage.doubtfulWaves(), summary).ifPresent(findings::warn);
+    EcgWarnings.ofDoubtfulWaves(signalTracker.doubtfulWaves(), summary).ifPresent(findings::warn);
   }
 
   private void write(Beat beat) throws IOException {
@@ -133,7 +133,7 @@ final class RhythmResults {
       best = beatsOfLead[lead] > beatsOfLead[best] ? lead : best;
       shares.put(leads.get(lead), round((double) beatsOfLead[lead] / Math.max(1, rhythm.beats())));
     }
-    double usable = seconds - coverage.stretchSeconds() - coverage.noisySeconds();
+    double usable = seconds - signalTracker.stretchSeconds() - signalTracker.noisySeconds();
     return new EcgSummary(
         leads.get(best),
         round(hertz),
@@ -145,9 +145,9 @@ final class RhythmResults {
         figure(rhythm.millis().getMin()),
         figure(rhythm.millis().getMax()),
         rhythm.variability(),
-        round(coverage.stretchSeconds()),
-        coverage.stretchCount(),
-        coverage.stretches(),
+        round(signalTracker.stretchSeconds()),
+        signalTracker.stretchCount(),
+        signalTracker.stretches(),
         Optional.of(
             new EcgSummary.Quality(
                 round(seconds),
@@ -160,6 +160,6 @@ final class RhythmResults {
         Optional.of(events.finish(rhythm.meanRate(), seconds)),
         Optional.of(heartRate.finish(seconds)),
         Optional.of(fibrillation.finish(seconds)),
-        coverage.oscillation.finish(clock, seconds));
+        signalTracker.oscillation.finish(clock, seconds));
   }
 }

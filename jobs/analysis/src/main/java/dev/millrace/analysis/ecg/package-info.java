@@ -2,10 +2,10 @@
 /// rate variability, and assesses how reliable these results are. Start with `EcgAnalysis`, or
 /// `IntervalAnalysis` for RR intervals.
 ///
-/// Detected beats pass through `Coverage`, which tracks unusable stretches, `BeatLabeller`, which
-/// classifies them, and `Rhythm`, which accumulates statistics. These three are pure, and
-/// `RhythmResults` connects them and writes the files. The running time is linear and memory use is
-/// bounded. `docs/design/analysis.md` describes the methods.
+/// Detected beats pass through `UsableSignalTracker`, which tracks unusable stretches,
+/// `BeatLabeller`, which classifies them, and `Rhythm`, which accumulates statistics. These three
+/// are pure, and `RhythmResults` connects them and writes the files. The running time is linear and
+/// memory use is bounded. `docs/design/analysis.md` describes the methods.
 @NullMarked
 package dev.millrace.analysis.ecg;
 

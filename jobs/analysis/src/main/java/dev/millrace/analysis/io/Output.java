@@ -37,7 +37,7 @@ public final class Output implements Closeable {
   public record Store(Consumer<String> beginFile, OutputStream stream, Runnable discardFile) {}
 
   /// @param check throws when the work is cancelled
-  /// @param assistance works like [dev.millrace.program.TaskContext#assist]
+  /// @param assistance works like [dev.millrace.program.TaskContext#offerToIdleSlot]
   public Output(Runnable check, Consumer<BooleanSupplier> assistance) {
     this.check = check;
     this.queue = new WorkQueue(assistance);

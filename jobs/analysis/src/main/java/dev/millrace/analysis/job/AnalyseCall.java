@@ -72,7 +72,7 @@ record AnalyseCall(Template template, Optional<Script> script) implements Call {
           ErrorCode.BAD_INPUT,
           "recording: the job and its template do not name the same script: use 'millrace analyse'");
     }
-    try (Output output = new Output(context::check, context::assist)) {
+    try (Output output = new Output(context::check, context::offerToIdleSlot)) {
       // Stream only if there is no script, because a script needs to read cleaned.csv back.
       if (script.isEmpty()) {
         context

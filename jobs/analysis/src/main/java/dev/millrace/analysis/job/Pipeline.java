@@ -12,9 +12,9 @@ import dev.millrace.analysis.script.ScriptRuns;
 import dev.millrace.analysis.signal.Signals;
 import dev.millrace.analysis.table.TableAnalysis;
 import dev.millrace.analysis.template.Template;
-import dev.millrace.tables.BadRecording;
-import dev.millrace.tables.Doubt;
-import dev.millrace.tables.OpenDoubts;
+import dev.millrace.tables.AmbiguousFileException;
+import dev.millrace.tables.FormatQuestion;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -60,12 +60,13 @@ public final class Pipeline {
         output.files().remove(ScriptRuns.CLEANED);
       }
       report = findings.report(file, template.name(), Optional.empty(), List.of());
-    } catch (BadRecording | OpenDoubts e) {
+    } catch (UnreadableTableException | AmbiguousFileException e) {
       output.keepOnly(Set.of(REJECTS, "changes.csv"));
-      List<Doubt> doubts = e instanceof OpenDoubts open ? open.doubts() : List.of();
+      List<FormatQuestion> questions =
+          e instanceof AmbiguousFileException open ? open.questions() : List.of();
       report =
           findings.report(
-              file, template.name(), Optional.of(String.valueOf(e.getMessage())), doubts);
+              file, template.name(), Optional.of(String.valueOf(e.getMessage())), questions);
     }
     if (!output.files().containsKey(REJECTS)) {
       output.csv(REJECTS, "line", "reason", "text");

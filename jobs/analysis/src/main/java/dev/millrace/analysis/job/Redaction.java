@@ -4,9 +4,9 @@ import dev.millrace.analysis.layout.TableRedaction;
 import dev.millrace.analysis.signal.SignalRedaction;
 import dev.millrace.analysis.signal.Signals;
 import dev.millrace.analysis.template.Template;
-import dev.millrace.tables.BadRecording;
-import dev.millrace.tables.OpenDoubts;
+import dev.millrace.tables.AmbiguousFileException;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -45,7 +45,7 @@ public final class Redaction {
               && TableRedaction.isAnonymous(files.getFirst(), template, mostLines, check)
           ? Optional.of(files)
           : Optional.empty();
-    } catch (BadRecording | OpenDoubts _) {
+    } catch (UnreadableTableException | AmbiguousFileException _) {
       return Optional.empty();
     }
   }

@@ -35,15 +35,15 @@ public record Fields(
     private final Map<Header.Item, List<Integer>> ofItems = new LinkedHashMap<>();
     private final Map<String, List<Integer>> itemsByName = new HashMap<>();
 
-    void addColumn(int column, List<Field> fields, Profile profile) {
+    void addColumn(int column, List<Field> fields, ColumnProfile profile) {
       ofColumns.put(column, fields.stream().map(field -> add(field, profile)).toList());
     }
 
-    void addItem(Header.Item item, List<Field> fields, Profile profile) {
+    void addItem(Header.Item item, List<Field> fields, ColumnProfile profile) {
       ofItems.put(item, fields.stream().map(field -> merge(field, profile)).toList());
     }
 
-    private int add(Field field, Profile profile) {
+    private int add(Field field, ColumnProfile profile) {
       all.add(field);
       valueCounts.add(profile.values().count());
       return all.size() - 1;
@@ -51,7 +51,7 @@ public record Fields(
 
     /// Adds a field, or reuses an existing one. Different spellings of an item share a field unless
     /// their units differ.
-    private int merge(Field field, Profile profile) {
+    private int merge(Field field, ColumnProfile profile) {
       List<Integer> sameName =
           itemsByName.computeIfAbsent(
               Column.fold(field.listed() ? field.column().name() : field.source()),

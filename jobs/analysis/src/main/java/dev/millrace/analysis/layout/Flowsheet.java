@@ -70,7 +70,8 @@ record Flowsheet(List<Rows.Line> lines, Dialect dialect) implements Rows.Opener 
         .skip(1)
         .limit(MAX_TITLE_ROWS)
         .anyMatch(row ->
-            hints.isMeasurement(row.getFirst()) && row.stream().anyMatch(Profile::isMeasured));
+            hints.isMeasurement(row.getFirst())
+                && row.stream().anyMatch(ColumnProfile::isMeasured));
   }
 
   @Override

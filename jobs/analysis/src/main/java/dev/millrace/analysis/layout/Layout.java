@@ -7,12 +7,12 @@ import dev.millrace.analysis.template.NameWords;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.analysis.template.Units;
 import dev.millrace.analysis.vitals.Cells;
-import dev.millrace.tables.BadRecording;
-import dev.millrace.tables.Doubt;
-import dev.millrace.tables.OpenDoubts;
+import dev.millrace.tables.AmbiguousFileException;
+import dev.millrace.tables.FormatQuestion;
 import dev.millrace.tables.Rows;
 import dev.millrace.tables.Table;
 import dev.millrace.tables.TableStart;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,49 +45,50 @@ public final class Layout {
     COMPLETE
   }
 
-  private final Evidence evidence;
-  private final List<Doubt> doubts = new ArrayList<>();
+  private final TableScan scan;
+  private final List<FormatQuestion> questions = new ArrayList<>();
   private final List<Warning> warnings = new ArrayList<>();
   private final Optional<Timing> timing;
   private final Fields fields;
   private final boolean beatTimes;
-  private final Optional<UnknownPersons> unknownPersons;
+  private final Optional<PersonColumnCandidates> columnCandidates;
 
   /// Maps each field that is constant in the first rows, but might still identify a person, to its
   /// column.
   private final Map<Integer, Integer> constantLabels = new HashMap<>();
 
-  private Layout(Evidence evidence, Runnable check) throws IOException {
-    this.evidence = evidence;
-    evidence.survey().decimal().doubt().ifPresent(doubts::add);
-    this.unknownPersons =
-        new Roles(evidence.sample(), template()).knowsPersons(header())
+  private Layout(TableScan scan, Runnable check) throws IOException {
+    this.scan = scan;
+    scan.scanner().decimal().question().ifPresent(questions::add);
+    this.columnCandidates =
+        new ColumnRoles(scan.sample(), template()).knowsPersons(header())
             ? Optional.empty()
-            : Optional.of(new UnknownPersons(evidence.sample(), template(), header()));
+            : Optional.of(new PersonColumnCandidates(scan.sample(), template(), header()));
     this.timing = decideRows();
     this.fields =
         decideFields(
             timing.isEmpty()
                 ? Map.of()
-                : new HeartColumns(evidence, timing.get(), warnings::add).find(check));
+                : new BeatSourceColumns(scan, timing.get(), warnings::add).find(check));
     this.beatTimes =
         timing.isPresent()
-            && new HeartColumns(evidence, timing.get(), warnings::add).rowsAreBeats();
+            && new BeatSourceColumns(scan, timing.get(), warnings::add).rowsAreBeats();
     warnOfUnused();
-    for (int column : unknownPersons.map(UnknownPersons::constant).orElse(List.of())) {
+    for (int column : columnCandidates.map(PersonColumnCandidates::constant).orElse(List.of())) {
       constantLabels.put(Objects.requireNonNull(fields.ofColumns().get(column)).getFirst(), column);
     }
   }
 
   /// Checks for a change of person between two rows at which the time jumps.
   ///
-  /// @throws OpenDoubts if a column that might identify persons changes between the rows
+  /// @throws AmbiguousFileException if a column that might identify persons changes between the
+  ///   rows
   public void checkPerson(Cells before, Cells after) {
     constantLabels.forEach((field, column) -> {
       Optional<Cells.Cell> earlier = before.find(field);
       if (earlier.isPresent()
           && after.find(field).filter(cell -> !cell.equals(earlier.get())).isPresent()) {
-        throw unknownPersons.orElseThrow().ask(List.of(column));
+        throw columnCandidates.orElseThrow().ask(List.of(column));
       }
     });
   }
@@ -106,18 +107,18 @@ public final class Layout {
     Title title = Title.of(start);
     Table table = Table.of(file, rows, start.withLongerTitle(title.rows()), hints);
     try {
-      return new Layout(Evidence.of(table, title, template, depth, check), check);
+      return new Layout(TableScan.of(table, title, template, depth, check), check);
     } catch (Table.MoreColumns _) {
       return new Layout(
-          Evidence.of(table.withAllColumns(check), title, template, depth, check), check);
+          TableScan.of(table.withAllColumns(check), title, template, depth, check), check);
     }
   }
 
   /// The layout with the columns of all headers, for a table that has thrown [Table.MoreColumns].
   public Layout withAllColumns(Runnable check) throws IOException {
     return new Layout(
-        Evidence.of(
-            table().withAllColumns(check), evidence.title(), template(), Depth.COMPLETE, check),
+        TableScan.of(
+            table().withAllColumns(check), scan.title(), template(), Depth.COMPLETE, check),
         check);
   }
 
@@ -125,26 +126,26 @@ public final class Layout {
   /// consecutive only within one person's rows.
   private Optional<Timing> decideRows() {
     try {
-      unknownPersons.ifPresent(UnknownPersons::check);
-      return Optional.of(Timing.of(evidence, text -> warnings.add(Warning.other(text))));
-    } catch (OpenDoubts open) {
-      doubts.addAll(open.doubts());
+      columnCandidates.ifPresent(PersonColumnCandidates::check);
+      return Optional.of(Timing.of(scan, text -> warnings.add(Warning.other(text))));
+    } catch (AmbiguousFileException open) {
+      questions.addAll(open.questions());
       return Optional.empty();
     }
   }
 
   private Fields decideFields(Map<Integer, Field.Use> heart) {
-    var signs = new Signs(template(), warnings::add);
+    var signResolver = new VitalSignResolver(template(), warnings::add);
     var builder = new Fields.Builder();
-    Sample sample = evidence.sample();
+    Sample sample = scan.sample();
     boolean waves = heart.containsValue(Field.Use.LEAD) || rate() > FASTEST_WINDOWS_HERTZ;
     for (int column : header().free()) {
       Heading heading = sample.heading(column);
-      Profile profile = evidence.survey().column(column);
+      ColumnProfile profile = scan.scanner().column(column);
       List<Field> found;
-      if (!evidence.measured().contains(column)) {
+      if (!scan.measured().contains(column)) {
         boolean numbersRows =
-            (Roles.isIdentifier(heading) || heading.saysNothing()) && !sample.repeats(column);
+            (ColumnRoles.isIdentifier(heading) || heading.saysNothing()) && !sample.repeats(column);
         found =
             List.of(
                 Field.plain(
@@ -154,14 +155,14 @@ public final class Layout {
       } else if (heart.containsKey(column)) {
         Field field =
             template().listed(heading.name()).isPresent()
-                ? signs.of(heading, profile, Optional.empty()).getFirst()
+                ? signResolver.of(heading, profile, Optional.empty()).getFirst()
                 : Field.plain(heading, Column.Type.NUMBER, Field.Use.VALUES);
         found = List.of(field.usedAs(heart.get(column)));
       } else {
         found =
-            (isWave(column) || evidence.isHomonym(column)
+            (isWave(column) || scan.isHomonym(column)
                     ? List.of(Field.plain(heading, Column.Type.NUMBER, Field.Use.VALUES))
-                    : signs.of(heading, profile, evidence.hint(column)))
+                    : signResolver.of(heading, profile, scan.hint(column)))
                 .stream()
                     .map(field ->
                         waves && field.column().numeric() && !field.hasRules()
@@ -171,14 +172,14 @@ public final class Layout {
       }
       builder.addColumn(column, found, profile);
     }
-    evidence
-        .survey()
+    scan.scanner()
         .items()
         .forEach((item, profile) -> {
           if (!Column.fold(item.name()).isEmpty()) {
             builder.addItem(
                 item,
-                signs.of(Heading.of(item.name()).withUnit(item.unit()), profile, Optional.empty()),
+                signResolver.of(
+                    Heading.of(item.name()).withUnit(item.unit()), profile, Optional.empty()),
                 profile);
           }
         });
@@ -188,19 +189,19 @@ public final class Layout {
   /// Whether a column holds a waveform. In a table with a high sampling rate, RESP and PULSE may be
   /// waveforms instead of rates.
   private boolean isWave(int column) {
-    Heading heading = evidence.sample().heading(column);
-    NameWords words = NameWords.of(evidence.bestName(column));
-    Profile profile = evidence.survey().column(column);
+    Heading heading = scan.sample().heading(column);
+    NameWords words = NameWords.of(scan.bestName(column));
+    ColumnProfile profile = scan.scanner().column(column);
     return rate() > FASTEST_TREND_HERTZ
         && words.has(NameWords.Term.BREATH, NameWords.Term.PULSE, NameWords.Term.HEART_RATE)
         && !words.has(NameWords.Term.RATE, NameWords.Term.BPM, NameWords.Term.SATURATION)
         && !heading.unit().flatMap(Units::known).equals(Optional.of("/min"))
-        && ((profile.restless() && evidence.sample().cells(column).noneMatch(String::isEmpty))
+        && ((profile.changesFrequently() && scan.sample().cells(column).noneMatch(String::isEmpty))
             || profile.mostly(value -> value < 3));
   }
 
   private void warnOfUnused() {
-    if (table().ragged()) {
+    if (table().hasShortRows()) {
       warnings.add(
           Warning.other(
               "most rows have fewer cells than the header: their last columns count as empty"));
@@ -217,7 +218,7 @@ public final class Layout {
                   .formatted(Math.round(rate()))));
     }
     Set<String> unchecked = new LinkedHashSet<>();
-    BiConsumer<List<Integer>, Profile> look =
+    BiConsumer<List<Integer>, ColumnProfile> look =
         (own, profile) -> {
           Field field = fields.all().get(own.getFirst());
           if (field.use() == Field.Use.VALUES && !field.listed() && !field.hasRules()) {
@@ -236,16 +237,15 @@ public final class Layout {
             }
           }
         };
-    evidence
-        .measured()
+    scan.measured()
         .forEach(column ->
             look.accept(
                 Objects.requireNonNull(fields.ofColumns().get(column)),
-                evidence.survey().column(column)));
+                scan.scanner().column(column)));
     fields
         .ofItems()
         .forEach((item, own) ->
-            look.accept(own, Objects.requireNonNull(evidence.survey().items().get(item))));
+            look.accept(own, Objects.requireNonNull(scan.scanner().items().get(item))));
     if (!unchecked.isEmpty()) {
       warnings.add(
           new Warning(
@@ -256,7 +256,7 @@ public final class Layout {
                       unchecked.size() > MAX_NAMED
                           ? " and " + (unchecked.size() - MAX_NAMED) + " more"
                           : "",
-                      evidence.numeric().stream().anyMatch(this::mayHaveIntervals)
+                      scan.numeric().stream().anyMatch(this::mayHaveIntervals)
                           ? ", and columns.NAME=beats that it has the intervals between heartbeats"
                           : ""),
               Map.of("columns", Integer.toString(unchecked.size()))));
@@ -268,27 +268,27 @@ public final class Layout {
         fields.all().get(Objects.requireNonNull(fields.ofColumns().get(column)).getFirst());
     return field.use() == Field.Use.VALUES
         && !field.hasRules()
-        && !evidence.namesIntervals(column)
+        && !scan.namesIntervals(column)
         && rate() > 0.3
-        && evidence.intervalUnit(column).isPresent();
+        && scan.intervalUnit(column).isPresent();
   }
 
   /// Fails unless the table can be analysed.
   public void check() {
-    if (!doubts.isEmpty()) {
-      throw new OpenDoubts(evidence.file(), doubts);
+    if (!questions.isEmpty()) {
+      throw new AmbiguousFileException(scan.file(), questions);
     }
     for (Column column : template().columns()) {
       if (column.required().orElse(false)
           && fields.where(field -> field.column().name().equals(column.name())).length == 0) {
-        throw Sample.lacks(evidence.file(), column.name());
+        throw Sample.lacks(scan.file(), column.name());
       }
     }
-    if (!evidence.sample().rows().isEmpty()
+    if (!scan.sample().rows().isEmpty()
         && !beatTimes
         && fields.where(field -> field.column().numeric()).length == 0) {
-      throw new BadRecording(
-          evidence.file(),
+      throw new UnreadableTableException(
+          scan.file(),
           "no column has numbers",
           "check the file, or give the columns in a template");
     }
@@ -308,20 +308,20 @@ public final class Layout {
     return beatTimes;
   }
 
-  Evidence evidence() {
-    return evidence;
+  TableScan scan() {
+    return scan;
   }
 
   public Table table() {
-    return evidence.table();
+    return scan.table();
   }
 
   public Template template() {
-    return evidence.template();
+    return scan.template();
   }
 
   public Header header() {
-    return evidence.header();
+    return scan.header();
   }
 
   /// The timing of the rows, unless the persons or the clock are in doubt.
@@ -333,8 +333,8 @@ public final class Layout {
     return fields;
   }
 
-  List<Doubt> doubts() {
-    return List.copyOf(doubts);
+  List<FormatQuestion> questions() {
+    return List.copyOf(questions);
   }
 
   /// Warnings about the assumptions that were made, and about columns that get no statistics.

@@ -3,11 +3,11 @@ package dev.millrace.analysis.layout;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.millrace.analysis.template.Template;
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Dialect;
 import dev.millrace.tables.Rows;
 import dev.millrace.tables.Source;
 import dev.millrace.tables.TableFile;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +36,7 @@ public final class OtherFormats {
   public static Rows.Opener openTable(Source file, Template template) throws IOException {
     Optional<String> format = of(file);
     if (format.isPresent()) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           file.name(),
           "it is " + format.get() + ", which Millrace does not read",
           "export it as CSV, EDF or WFDB");

@@ -5,8 +5,8 @@ import dev.millrace.analysis.clock.TimeReader;
 import dev.millrace.analysis.report.Warning;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.base.Text;
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.DateText;
+import dev.millrace.tables.UnreadableTableException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -35,7 +35,7 @@ public record Preview(
   public record Entry(String name, List<String> cells, String meaning, Optional<Column> rules) {}
 
   static Preview of(Layout layout) {
-    Sample sample = layout.evidence().sample();
+    Sample sample = layout.scan().sample();
     Header header = layout.header();
     Stream<Entry> columns =
         sample
@@ -70,13 +70,13 @@ public record Preview(
 
   private static Optional<String> failure(Layout layout, List<String> times) {
     try {
-      if (layout.doubts().isEmpty() && layout.header().wide()) {
+      if (layout.questions().isEmpty() && layout.header().wide()) {
         layout.check();
       }
-    } catch (BadRecording e) {
+    } catch (UnreadableTableException e) {
       return Optional.ofNullable(e.getMessage());
     }
-    if (!layout.doubts().isEmpty() || !times.isEmpty()) {
+    if (!layout.questions().isEmpty() || !times.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(

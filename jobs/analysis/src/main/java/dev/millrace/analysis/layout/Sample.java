@@ -1,8 +1,8 @@
 package dev.millrace.analysis.layout;
 
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Numbers;
 import dev.millrace.tables.Table;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,8 +61,8 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
         .orElseThrow(() -> lacks(file, name));
   }
 
-  static BadRecording lacks(String file, String column) {
-    return new BadRecording(
+  static UnreadableTableException lacks(String file, String column) {
+    return new UnreadableTableException(
         file, "it has no column '" + column + "'", "use a template that fits the file");
   }
 

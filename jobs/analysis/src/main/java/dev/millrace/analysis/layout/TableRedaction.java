@@ -20,7 +20,7 @@ public final class TableRedaction {
   /// its table.
   ///
   /// @param mostLines the maximum number of lines to examine
-  /// @throws dev.millrace.tables.BadRecording if the file is not a table
+  /// @throws dev.millrace.tables.UnreadableTableException if the file is not a table
   public static boolean isAnonymous(Source file, Template template, long mostLines, Runnable check)
       throws IOException {
     Rows.Opener table = OtherFormats.openTable(file, template);

@@ -184,7 +184,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
 
   /// Whether a column has rising seconds or milliseconds since 1970.
   private static boolean countsFromEpoch(Sample sample, int column) {
-    return (sample.heading(column).saysNothing() || !Roles.isIdentifier(sample.heading(column)))
+    return (sample.heading(column).saysNothing()
+            || !ColumnRoles.isIdentifier(sample.heading(column)))
         && sample.mostly(column, cell -> cell.matches("1\\d{9}(?:\\d{3})?(?:\\.\\d+)?"))
         && sample.steps(column, step -> step > 0) > 0.9;
   }
@@ -242,7 +243,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
     return rises
             && !other
             && words.sign().isEmpty()
-            && !Roles.isIdentifier(heading)
+            && !ColumnRoles.isIdentifier(heading)
             && (!sample.counts(column) || sample.numbers(column)[0] > 1e9)
         ? 1
         : 0;

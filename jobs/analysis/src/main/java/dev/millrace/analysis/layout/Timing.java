@@ -1,20 +1,20 @@
 package dev.millrace.analysis.layout;
 
-import dev.millrace.analysis.clock.ClockEvidence;
 import dev.millrace.analysis.clock.RowClock;
 import dev.millrace.analysis.clock.SampleClock;
+import dev.millrace.analysis.clock.TimeFormatDetector;
 import dev.millrace.analysis.clock.TimeParser;
 import dev.millrace.analysis.clock.TimeReader;
 import dev.millrace.analysis.ecg.LeadNames;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.analysis.template.Units;
-import dev.millrace.tables.BadRecording;
+import dev.millrace.tables.AmbiguousFileException;
 import dev.millrace.tables.CsvWriter;
 import dev.millrace.tables.DateText;
-import dev.millrace.tables.Doubt;
-import dev.millrace.tables.OpenDoubts;
+import dev.millrace.tables.FormatQuestion;
 import dev.millrace.tables.TimeFormat;
+import dev.millrace.tables.UnreadableTableException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -35,36 +35,36 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
 
   /// Determines the table's clock.
   ///
-  /// @throws OpenDoubts if the file does not contain enough information
-  static Timing of(Evidence evidence, Consumer<String> warnings) {
-    Optional<Template.Timing> stated = evidence.template().clock();
-    OptionalDouble inTitle = evidence.title().perSecond();
+  /// @throws AmbiguousFileException if the file does not contain enough information
+  static Timing of(TableScan scan, Consumer<String> warnings) {
+    Optional<Template.Timing> stated = scan.template().clock();
+    OptionalDouble inTitle = scan.title().perSecond();
     OptionalDouble rate =
         stated.map(Template.Timing::perSecond).filter(OptionalDouble::isPresent).orElse(inTitle);
-    TimeColumns time = evidence.header().time();
+    TimeColumns time = scan.header().time();
     boolean clockless = time.columns().isEmpty();
     boolean beats = stated.flatMap(Template.Timing::rate).equals(Optional.of(Template.BEATS));
     Optional<Integer> intervals =
-        evidence.intervals().stream()
+        scan.intervals().stream()
             .filter(i ->
                 beats
                     || (clockless
                         && inTitle.isEmpty()
-                        && evidence.namesIntervals(i)
-                        && !hasWaves(evidence)))
+                        && scan.namesIntervals(i)
+                        && !hasWaves(scan)))
             .findFirst();
     if (intervals.isPresent()) {
       return measure(
-          evidence,
+          scan,
           RowClock.Basis.INTERVALS,
           TimeColumns.of(intervals.get()),
-          evidence.intervalUnit(intervals.get()).orElseThrow().word(),
+          scan.intervalUnit(intervals.get()).orElseThrow().word(),
           0);
     }
-    String format = clockless ? TimeFormat.SAMPLES.word() : format(evidence, rate, warnings);
+    String format = clockless ? TimeFormat.SAMPLES.word() : format(scan, rate, warnings);
     if (format.equals(TimeFormat.SAMPLES.word())) {
       if (rate.isEmpty()) {
-        throw new OpenDoubts(evidence.file(), rateDoubt(evidence));
+        throw new AmbiguousFileException(scan.file(), rateQuestion(scan));
       }
       if (inTitle.isPresent() && !inTitle.equals(rate)) {
         warnings.accept(
@@ -73,16 +73,12 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
       }
     }
     return measure(
-        evidence,
-        clockless ? RowClock.Basis.ROWS : RowClock.Basis.TIMES,
-        time,
-        format,
-        rate.orElse(0));
+        scan, clockless ? RowClock.Basis.ROWS : RowClock.Basis.TIMES, time, format, rate.orElse(0));
   }
 
-  private static String format(Evidence evidence, OptionalDouble rate, Consumer<String> warnings) {
-    ClockEvidence times = evidence.survey().clock();
-    Heading heading = evidence.sample().heading(evidence.header().time().columns().getLast());
+  private static String format(TableScan scan, OptionalDouble rate, Consumer<String> warnings) {
+    TimeFormatDetector times = scan.scanner().clock();
+    Heading heading = scan.sample().heading(scan.header().time().columns().getLast());
     String unit =
         heading
             .withUnitFromName()
@@ -94,64 +90,65 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
     // heart rate.
     String timeUnit = unit.equals("hr") ? "h" : unit;
     Optional<String> stated =
-        evidence.template().clock().flatMap(Template.Timing::format).filter(times::concerns);
+        scan.template().clock().flatMap(Template.Timing::format).filter(times::appliesToTimes);
     stated.flatMap(TimeFormat::of).ifPresent(format -> times.check(format, timeUnit, warnings));
     return stated.orElseGet(() ->
         times.format(
-            new ClockEvidence.Hints(
+            new TimeFormatDetector.Hints(
                 timeUnit,
                 TimeColumns.hasPlainName(heading),
-                hasWaves(evidence),
+                hasWaves(scan),
                 rate,
                 heading.unit().flatMap(Units::tickSeconds)),
             warnings));
   }
 
-  private static boolean hasWaves(Evidence evidence) {
-    return evidence.template().lead().isPresent()
-        || evidence.numeric().stream()
+  private static boolean hasWaves(TableScan scan) {
+    return scan.template().lead().isPresent()
+        || scan.numeric().stream()
             .anyMatch(i ->
-                evidence.survey().column(i).restless()
-                    && !evidence.namesIntervals(i)
-                    && evidence.sample().heading(i).words().sign().isEmpty()
-                    && (LeadNames.isLead(evidence.bestName(i))
-                        || evidence.sample().heading(i).matches(WAVE)));
+                scan.scanner().column(i).changesFrequently()
+                    && !scan.namesIntervals(i)
+                    && scan.sample().heading(i).words().sign().isEmpty()
+                    && (LeadNames.isLead(scan.bestName(i))
+                        || scan.sample().heading(i).matches(WAVE)));
   }
 
-  private static Doubt rateDoubt(Evidence evidence) {
-    if (evidence.header().wide() && evidence.numeric().isEmpty()) {
-      throw new BadRecording(
-          evidence.file(),
+  private static FormatQuestion rateQuestion(TableScan scan) {
+    if (scan.header().wide() && scan.numeric().isEmpty()) {
+      throw new UnreadableTableException(
+          scan.file(),
           "no column has the time, and none has numbers",
           "give a table of measurements");
     }
-    List<Doubt.Choice> choices = new ArrayList<>();
-    boolean waves = hasWaves(evidence);
-    if (!waves && !evidence.intervals().isEmpty()) {
-      choices.add(new Doubt.Choice(Template.BEATS, "each row is the interval between two beats"));
+    List<FormatQuestion.Choice> choices = new ArrayList<>();
+    boolean waves = hasWaves(scan);
+    if (!waves && !scan.intervals().isEmpty()) {
+      choices.add(
+          new FormatQuestion.Choice(Template.BEATS, "each row is the interval between two beats"));
     }
     if (!waves) {
       choices.addAll(
           List.of(
-              new Doubt.Choice("1", "one row per second"),
-              new Doubt.Choice("1/60", "per minute"),
-              new Doubt.Choice("1/3600", "per hour")));
+              new FormatQuestion.Choice("1", "one row per second"),
+              new FormatQuestion.Choice("1/60", "per minute"),
+              new FormatQuestion.Choice("1/3600", "per hour")));
     }
     if (waves
-        || evidence.numeric().stream()
-            .allMatch(i -> evidence.template().column(evidence.bestName(i)).isEmpty())) {
+        || scan.numeric().stream()
+            .allMatch(i -> scan.template().column(scan.bestName(i)).isEmpty())) {
       Stream.of("125", "200", "250", "500", "1000")
-          .forEach(rate -> choices.add(new Doubt.Choice(rate, "per second")));
+          .forEach(rate -> choices.add(new FormatQuestion.Choice(rate, "per second")));
     }
-    return new Doubt(
+    return new FormatQuestion(
         "clock.rate",
         "no column has the time, so the number of rows per second is needed, which may be any number",
         choices);
   }
 
   private static Timing measure(
-      Evidence evidence, RowClock.Basis basis, TimeColumns time, String format, double rate) {
-    Sample sample = evidence.sample();
+      TableScan scan, RowClock.Basis basis, TimeColumns time, String format, double rate) {
+    Sample sample = scan.sample();
     boolean utc =
         time.columns().stream()
             .anyMatch(i ->
@@ -162,22 +159,22 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
             basis,
             format,
             rate,
-            evidence.title().start(),
-            evidence.template().clock().flatMap(Template.Timing::zone),
+            scan.title().start(),
+            scan.template().clock().flatMap(Template.Timing::zone),
             utc,
-            evidence.survey().decimal().mark(),
-            evidence.survey().clock().hasDecimalsAfterColon(),
+            scan.scanner().decimal().mark(),
+            scan.scanner().clock().hasDecimalsAfterColon(),
             TimeFormat.of(format)
                 .filter(named -> named.unitMicros() == 1e6 && basis == RowClock.Basis.TIMES)
                 .flatMap(_ -> sample.heading(time.columns().getLast()).unit())
                 .flatMap(Units::tickSeconds)
                 .orElse(1.0));
     var parser = new TimeParser(clock);
-    var reader = new TimeReader(evidence.file(), clock);
+    var reader = new TimeReader(scan.file(), clock);
     Map<List<String>, List<SampleClock.Sample>> series = new LinkedHashMap<>();
     List<Long> micros = new ArrayList<>();
     for (List<String> row : sample.rows()) {
-      List<String> name = evidence.header().series(row);
+      List<String> name = scan.header().series(row);
       micros.add(
           reader.read(parser.parse(time.text(row)), name, sample.lines().get(micros.size())));
       if (micros.getLast() != DateText.NONE) {
@@ -185,7 +182,7 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
             .computeIfAbsent(name, _ -> new ArrayList<>())
             .add(
                 new SampleClock.Sample(
-                    micros.getLast(), evidence.measured().stream().map(row::get).toList()));
+                    micros.getLast(), scan.measured().stream().map(row::get).toList()));
       }
     }
     SampleClock sampling =

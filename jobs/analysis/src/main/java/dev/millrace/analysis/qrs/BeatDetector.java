@@ -78,24 +78,25 @@ final class BeatDetector {
   private static final int NEARBY = 8;
 
   private final List<Candidate> candidates;
-  private final Trace trace;
+  private final LeadSamples samples;
   private final PtWaveFilter waveFilter;
   private final double[] scores;
 
   /// The usual interval at each candidate, or 0 while it is unknown.
   private final double[] intervals;
 
-  private BeatDetector(List<Candidate> candidates, Trace trace, PtWaveFilter waveFilter) {
+  private BeatDetector(List<Candidate> candidates, LeadSamples samples, PtWaveFilter waveFilter) {
     this.candidates = candidates;
-    this.trace = trace;
+    this.samples = samples;
     this.waveFilter = waveFilter;
     this.scores = new double[candidates.size()];
     this.intervals = new double[candidates.size()];
   }
 
   /// The beats among the candidates of a trace.
-  static List<Candidate> detect(Trace trace, List<Candidate> candidates, PtWaveFilter waveFilter) {
-    return new BeatDetector(candidates, trace, waveFilter).detect();
+  static List<Candidate> detect(
+      LeadSamples samples, List<Candidate> candidates, PtWaveFilter waveFilter) {
+    return new BeatDetector(candidates, samples, waveFilter).detect();
   }
 
   /// Returns, for each of at least three beats, the usual interval nearby. It is the median of the
@@ -106,7 +107,7 @@ final class BeatDetector {
       int middle = Math.clamp(i, 1, means.length - 2);
       means[i] = (seconds[middle + 1] - seconds[middle - 1]) / 2;
     }
-    return Medians.around(means, NEARBY);
+    return Medians.movingMedian(means, NEARBY);
   }
 
   private List<Candidate> detect() {
@@ -130,7 +131,7 @@ final class BeatDetector {
     double[] levels = Medians.lowerSide(strengths, NEARBY);
     double[] usual = usualIntervals(beats.stream().mapToDouble(Candidate::seconds).toArray());
     double[] sharpness =
-        Medians.around(beats.stream().mapToDouble(Candidate::sharpness).toArray(), NEARBY);
+        Medians.movingMedian(beats.stream().mapToDouble(Candidate::sharpness).toArray(), NEARBY);
     int near = 0;
     for (int i = 0; i < scores.length; i++) {
       Candidate candidate = candidates.get(i);
@@ -138,7 +139,7 @@ final class BeatDetector {
           && beats.get(near).seconds() + beats.get(near + 1).seconds() < 2 * candidate.seconds()) {
         near++;
       }
-      double likeness = Math.max(MIN_LIKENESS, likeness(candidate, beats, near));
+      double likeness = Math.max(MIN_LIKENESS, similarity(candidate, beats, near));
       scores[i] =
           score(candidate, SECOND_THRESHOLD * levels[near])
               + LIKENESS_WEIGHT * (likeness - NEUTRAL_LIKENESS)
@@ -150,7 +151,7 @@ final class BeatDetector {
 
   /// Returns how closely a candidate resembles the beats around `near`. It uses the second-best
   /// correlation, because a single match may be chance.
-  static double likeness(Candidate candidate, List<Candidate> beats, int near) {
+  static double similarity(Candidate candidate, List<Candidate> beats, int near) {
     double best = 0;
     double second = 0;
     for (int i = Math.max(0, near - 2 * NEARBY); i <= near + 2 * NEARBY && i < beats.size(); i++) {
@@ -196,7 +197,7 @@ final class BeatDetector {
         }
       }
       totals[i] = total + scores[i];
-      double atEnd = totals[i] - pauseCost(trace.seconds() - seconds, i);
+      double atEnd = totals[i] - pauseCost(samples.seconds() - seconds, i);
       if (atEnd > bestTotal) {
         bestTotal = atEnd;
         last = i;
@@ -277,7 +278,7 @@ final class BeatDetector {
         repeats[i] = Math.max(repeats[i], shape.correlation(beats.get(i - 2).shape()));
       }
     }
-    double[] contrast = Medians.around(contrasts, 2 * NEARBY);
+    double[] contrast = Medians.movingMedian(contrasts, 2 * NEARBY);
     List<Candidate> kept = new ArrayList<>();
     for (int i = 0; i < repeats.length; i++) {
       if (contrast[i] >= NOISE_CONTRAST

@@ -59,43 +59,43 @@ final class BeatModel {
   /// The median shapes from 100 to 340 ms before the beats.
   private final List<Shape> atrial;
 
-  BeatModel(List<Candidate> beats, Trace trace) {
+  BeatModel(List<Candidate> beats, LeadSamples samples) {
     this.strength = Medians.of(beats.stream().mapToDouble(Candidate::strength).toArray());
     this.usual = median(beats);
-    this.unfiltered = median(beats, trace, 0, P_WIDTH_SECONDS);
+    this.unfiltered = median(beats, samples, 0, P_WIDTH_SECONDS);
     this.trusted =
         Medians.of(
                 IntStream.range(0, beats.size())
-                    .mapToDouble(i -> BeatDetector.likeness(beats.get(i), beats, i))
+                    .mapToDouble(i -> BeatDetector.similarity(beats.get(i), beats, i))
                     .toArray())
             >= RECURRING;
     this.atrial =
         IntStream.rangeClosed(20, 68)
-            .mapToObj(step -> median(beats, trace, -0.005 * step, P_WIDTH_SECONDS))
+            .mapToObj(step -> median(beats, samples, -0.005 * step, P_WIDTH_SECONDS))
             .toList();
   }
 
   /// Returns the waves in a run of weak waves that are beats. Each is judged together with its
   /// neighbours, which cancels out noise.
-  List<Candidate> beatsAmong(List<Candidate> weak, Trace trace) {
+  List<Candidate> beatsAmong(List<Candidate> weak, LeadSamples samples) {
     int count = Math.min(NEARBY, weak.size());
     return IntStream.range(0, weak.size())
         .filter(i -> {
           int from = Math.clamp(i - count / 2, 0, weak.size() - count);
-          return !trusted || isBeat(weak.get(i), weak.subList(from, from + count), trace);
+          return !trusted || isBeat(weak.get(i), weak.subList(from, from + count), samples);
         })
         .mapToObj(weak::get)
         .toList();
   }
 
-  private boolean isBeat(Candidate wave, List<Candidate> nearby, Trace trace) {
+  private boolean isBeat(Candidate wave, List<Candidate> nearby, LeadSamples samples) {
     Shape shape = median(nearby);
     if (shape.hertz() > NARROWER * usual.hertz()
         && wave.strength() > STRAY * strength
         && areOfOneKind(nearby, shape)) {
       return true;
     }
-    Shape raw = median(nearby, trace, 0, P_WIDTH_SECONDS);
+    Shape raw = median(nearby, samples, 0, P_WIDTH_SECONDS);
     double likeBeat = Math.max(shape.correlation(usual), wave.shape().correlation(usual));
     if (atrial.stream()
         .anyMatch(
@@ -113,7 +113,7 @@ final class BeatModel {
     }
     return areOfOneKind(nearby, shape)
         && (shape.hertz() > Math.min(BLUNT_HERTZ, BLUNTER * usual.hertz())
-            || median(nearby, trace, T_SECONDS, T_WIDTH_SECONDS).size() > T_SHARE * raw.size());
+            || median(nearby, samples, T_SECONDS, T_WIDTH_SECONDS).size() > T_SHARE * raw.size());
   }
 
   private static Shape median(List<Candidate> waves) {
@@ -121,10 +121,10 @@ final class BeatModel {
   }
 
   private static Shape median(
-      List<Candidate> waves, Trace trace, double afterSeconds, double widthSeconds) {
+      List<Candidate> waves, LeadSamples samples, double afterSeconds, double widthSeconds) {
     return Shape.median(
         waves.stream()
-            .map(wave -> Shape.unfiltered(trace, wave.seconds() + afterSeconds, widthSeconds))
+            .map(wave -> Shape.unfiltered(samples, wave.seconds() + afterSeconds, widthSeconds))
             .toList());
   }
 

@@ -56,30 +56,30 @@ record BeatTemplate(
   private static final double MAX_P_FALL_RATIO = 3;
 
   /// @param times the times of the beats; at least one
-  static BeatTemplate of(Trace trace, double[] times, double intervalSeconds) {
-    List<Shape> shapes = DoubleStream.of(times).mapToObj(time -> Shape.at(trace, time)).toList();
+  static BeatTemplate of(LeadSamples samples, double[] times, double intervalSeconds) {
+    List<Shape> shapes = DoubleStream.of(times).mapToObj(time -> Shape.at(samples, time)).toList();
     Shape shape = Shape.median(shapes);
-    boolean hasP = intervalSeconds < FAST_SECONDS && hasP(trace, times);
+    boolean hasP = intervalSeconds < FAST_SECONDS && hasP(samples, times);
     return new BeatTemplate(
         shape,
-        Shape.median(DoubleStream.of(times).mapToObj(time -> Shape.before(trace, time)).toList()),
+        Shape.median(DoubleStream.of(times).mapToObj(time -> Shape.before(samples, time)).toList()),
         Medians.of(shapes.stream().mapToDouble(shape::distance).toArray()),
         intervalSeconds,
         hasP,
-        hasP && hasSharpP(trace, times));
+        hasP && hasSharpP(samples, times));
   }
 
   /// Tests the width of the most prominent wave 110 to 220 ms before the beats.
-  private static boolean hasSharpP(Trace trace, double[] times) {
+  private static boolean hasSharpP(LeadSamples samples, double[] times) {
     double lead =
         IntStream.rangeClosed(11, 22)
             .mapToObj(step -> step / 100.0)
             .max(
                 Comparator.comparingDouble(
-                    seconds -> median(times, time -> prominence(trace, time - seconds))))
+                    seconds -> median(times, time -> prominence(samples, time - seconds))))
             .orElseThrow();
-    return median(times, time -> fall(trace, time - lead, P_HALF_SECONDS))
-        < MAX_P_FALL_RATIO * median(times, time -> fall(trace, time - lead, P_HALF_SECONDS / 2));
+    return median(times, time -> fall(samples, time - lead, P_HALF_SECONDS))
+        < MAX_P_FALL_RATIO * median(times, time -> fall(samples, time - lead, P_HALF_SECONDS / 2));
   }
 
   private static double median(double[] times, DoubleUnaryOperator measure) {
@@ -87,27 +87,29 @@ record BeatTemplate(
   }
 
   /// How far a point lies above the mean of the two points at some distance from it.
-  private static double fall(Trace trace, double seconds, double distanceSeconds) {
-    return trace.smooth(seconds)
-        - (trace.smooth(seconds - distanceSeconds) + trace.smooth(seconds + distanceSeconds)) / 2;
+  private static double fall(LeadSamples samples, double seconds, double distanceSeconds) {
+    return samples.smooth(seconds)
+        - (samples.smooth(seconds - distanceSeconds) + samples.smooth(seconds + distanceSeconds))
+            / 2;
   }
 
   /// Looks for a narrow, upright wave 110 to 220 ms before most beats.
-  private static boolean hasP(Trace trace, double[] times) {
+  private static boolean hasP(LeadSamples samples, double[] times) {
     return IntStream.rangeClosed(11, 22)
         .anyMatch(step ->
             Medians.of(
                     DoubleStream.of(times)
                         .map(time ->
-                            prominence(trace, time - step / 100.0)
-                                / trace.range(time - 0.1, time + 0.1))
+                            prominence(samples, time - step / 100.0)
+                                / samples.range(time - 0.1, time + 0.1))
                         .toArray())
                 > MIN_P_SHARE);
   }
 
-  private static double prominence(Trace trace, double seconds) {
-    return trace.smooth(seconds)
-        - Math.max(trace.smooth(seconds - P_HALF_SECONDS), trace.smooth(seconds + P_HALF_SECONDS));
+  private static double prominence(LeadSamples samples, double seconds) {
+    return samples.smooth(seconds)
+        - Math.max(
+            samples.smooth(seconds - P_HALF_SECONDS), samples.smooth(seconds + P_HALF_SECONDS));
   }
 
   /// Whether these beats are faster and wider than the normal ones, and have another shape.

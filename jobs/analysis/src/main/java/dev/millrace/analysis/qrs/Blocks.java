@@ -27,7 +27,7 @@ final class Blocks {
   private final int factor;
   private final QrsFinder.Listener listener;
   private final double[][] block;
-  private final List<Standstills> standstills;
+  private final List<AsystoleFilter> asystoleFilter;
   private final Map<Integer, BeatTemplate> lastNormal = new HashMap<>();
   private final int marginCount;
   private int count;
@@ -44,7 +44,7 @@ final class Blocks {
     this.factor = Math.max(1, (int) (hertz / WORKING_HERTZ));
     this.listener = listener;
     this.block = new double[leads][(int) (BLOCK_SECONDS * hertz / factor)];
-    this.standstills = Stream.generate(Standstills::new).limit(leads).toList();
+    this.asystoleFilter = Stream.generate(AsystoleFilter::new).limit(leads).toList();
     this.marginCount = (int) (MARGIN_SECONDS * hertz / factor);
   }
 
@@ -114,8 +114,8 @@ final class Blocks {
     for (double[] samples : block) {
       leads.add(
           new Lead(
-              new Trace(Arrays.copyOf(samples, count), hertz / factor),
-              standstills.get(leads.size())));
+              new LeadSamples(Arrays.copyOf(samples, count), hertz / factor),
+              asystoleFilter.get(leads.size())));
     }
     double startSeconds = (start + (factor - 1) / 2.0) / hertz;
     Deque<Oscillations.Span> spans = new ArrayDeque<>(Oscillations.find(leads, startSeconds));

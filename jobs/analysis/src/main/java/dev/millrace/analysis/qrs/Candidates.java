@@ -37,19 +37,19 @@ final class Candidates {
   /// A peak rises above the envelope nearby by this factor. Steady hum has no such peak.
   private static final double PROMINENCE = 1.2;
 
-  private final Trace trace;
+  private final LeadSamples samples;
   private final double hertz;
   private final double[] envelope;
   private final double[] wave;
   private final int windowSamples;
 
-  Candidates(Trace trace) {
-    this.trace = trace;
-    this.hertz = trace.hertz;
-    this.envelope = envelopeOf(BandPass.apply(trace.samples, hertz, LOW_HERTZ, HIGH_HERTZ));
-    this.wave = trace.wave;
+  Candidates(LeadSamples samples) {
+    this.samples = samples;
+    this.hertz = samples.hertz;
+    this.envelope = envelopeOf(BandPass.apply(samples.samples, hertz, LOW_HERTZ, HIGH_HERTZ));
+    this.wave = samples.wave;
     this.windowSamples = samples(WINDOW_SECONDS);
-    trace.absent.stream().forEach(i -> envelope[i] = 0);
+    samples.absent.stream().forEach(i -> envelope[i] = 0);
   }
 
   /// Returns the slope strength at each sample. The array is not a copy.
@@ -74,7 +74,7 @@ final class Candidates {
       for (int i = window * windowSamples, end = end(window, windows); i < end; i++) {
         if (envelope[i] > SMALLEST_SHARE_OF_LEVEL * level && isPeak(i)) {
           double seconds = deflection(i, polarity);
-          Shape shape = Shape.at(trace, seconds);
+          Shape shape = Shape.at(samples, seconds);
           found.add(
               new Candidate(
                   seconds,

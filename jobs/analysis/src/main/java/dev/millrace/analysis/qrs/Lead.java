@@ -26,7 +26,7 @@ final class Lead {
   private static final double QUIET = 0.3;
 
   /// An interval of up to this multiple of the usual one has no missed beat.
-  private static final double COMPLETE = 1.2;
+  private static final double MAX_INTERVAL_RATIO = 1.2;
 
   private static final double SAME_DISTANCE_SECONDS = 0.05;
 
@@ -36,14 +36,14 @@ final class Lead {
   /// A spike casts doubt on its lead for this many seconds before and after it.
   private static final int SPIKE_REACH = 15;
 
-  final Trace trace;
+  final LeadSamples samples;
   final PtWaveFilter waveFilter;
   private final List<Candidate> beats;
   private final double[] times;
-  private final double[] likeness;
+  private final double[] similarity;
   private final double[] strengths;
   private final double[] noise;
-  private final double[] usual;
+  private final double[] usualIntervals;
 
   /// The samples between the beats that have steep slopes.
   private final BitSet active = new BitSet();
@@ -51,19 +51,21 @@ final class Lead {
   private final BitSet spikes = new BitSet();
   private final int[] spikesNear;
 
-  Lead(Trace trace, Standstills standstills) {
-    Candidates candidates = new Candidates(trace);
-    this.trace = trace;
-    this.waveFilter = new PtWaveFilter(trace);
+  Lead(LeadSamples samples, AsystoleFilter asystoleFilter) {
+    Candidates candidates = new Candidates(samples);
+    this.samples = samples;
+    this.waveFilter = new PtWaveFilter(samples);
     this.beats =
-        standstills.removeFrom(BeatDetector.detect(trace, candidates.find(), waveFilter), trace);
+        asystoleFilter.removeFrom(
+            BeatDetector.detect(samples, candidates.find(), waveFilter), samples);
     this.times = beats.stream().mapToDouble(Candidate::seconds).toArray();
-    this.likeness = new double[times.length];
-    Arrays.setAll(likeness, i -> BeatDetector.likeness(beats.get(i), beats, i));
+    this.similarity = new double[times.length];
+    Arrays.setAll(similarity, i -> BeatDetector.similarity(beats.get(i), beats, i));
     this.strengths =
-        Medians.around(beats.stream().mapToDouble(Candidate::strength).toArray(), NEARBY);
+        Medians.movingMedian(beats.stream().mapToDouble(Candidate::strength).toArray(), NEARBY);
     this.noise = measureNoise(candidates.envelope());
-    this.usual = times.length < 3 ? new double[times.length] : BeatDetector.usualIntervals(times);
+    this.usualIntervals =
+        times.length < 3 ? new double[times.length] : BeatDetector.usualIntervals(times);
     this.spikesNear = new int[noise.length];
   }
 
@@ -78,7 +80,7 @@ final class Lead {
       for (Lead other : leads) {
         boolean shows = other.match(times[beat]) >= 0;
         showing += shows && other != this ? 1 : 0;
-        refuting += !shows && other.refutes(this, times[beat]) ? 1 : 0;
+        refuting += !shows && other.contradicts(this, times[beat]) ? 1 : 0;
       }
       spikes.set(beat, refuting > showing);
       if (leads.size() > 1 && (showing == 0 || refuting > showing)) {
@@ -106,14 +108,15 @@ final class Lead {
   /// Whether this lead contradicts a detection in `other`: it is quiet at that time, between clear
   /// beats with none missing. A detection that recurs after successive beats is not refuted,
   /// because it may be a bigeminy that this lead does not show.
-  private boolean refutes(Lead other, double seconds) {
+  private boolean contradicts(Lead other, double seconds) {
     int near = nearest(seconds);
-    if (near < 0 || noise(seconds) > QUIET / 2 || active.get(trace.index(seconds))) {
+    if (near < 0 || noise(seconds) > QUIET / 2 || active.get(samples.index(seconds))) {
       return false;
     }
     int before = times[near] < seconds ? near : near - 1;
     if (before < 0 || before + 1 == times.length) {
-      return isClear(near) && COMPLETE * Math.abs(seconds - times[near]) < usual[near];
+      return isClear(near)
+          && MAX_INTERVAL_RATIO * Math.abs(seconds - times[near]) < usualIntervals[near];
     }
     for (int cycle = Math.max(0, before - 1); cycle <= before + 1; cycle++) {
       double due = times[cycle] + seconds - times[before];
@@ -124,7 +127,8 @@ final class Lead {
     }
     return isClear(before)
         && isClear(before + 1)
-        && times[before + 1] - times[before] < Math.min(LONGEST_SECONDS, COMPLETE * usual[before]);
+        && times[before + 1] - times[before]
+            < Math.min(LONGEST_SECONDS, MAX_INTERVAL_RATIO * usualIntervals[before]);
   }
 
   boolean isSpike(int beat) {
@@ -145,13 +149,13 @@ final class Lead {
   }
 
   /// The correlation of a beat with the beats nearby that resemble it most.
-  double likeness(int beat) {
-    return likeness[beat];
+  double similarity(int beat) {
+    return similarity[beat];
   }
 
   /// Whether a beat is strong, and has a shape that recurs.
   boolean isClear(int beat) {
-    return likeness[beat] >= CLEAR_LIKENESS
+    return similarity[beat] >= CLEAR_LIKENESS
         && beats.get(beat).strength() >= CLEAR_STRENGTH * strengths[beat];
   }
 
@@ -183,13 +187,13 @@ final class Lead {
 
   private double[] measureNoise(double[] envelope) {
     for (double seconds : times) {
-      int from = trace.index(seconds - BEAT_SECONDS);
-      Arrays.fill(envelope, from, trace.index(seconds + BEAT_SECONDS) + 1, 0);
+      int from = samples.index(seconds - BEAT_SECONDS);
+      Arrays.fill(envelope, from, samples.index(seconds + BEAT_SECONDS) + 1, 0);
     }
-    double[] shares = new double[(int) Math.ceil(trace.seconds())];
+    double[] shares = new double[(int) Math.ceil(samples.seconds())];
     for (int second = 0; second < shares.length; second++) {
-      int from = trace.index(second);
-      int to = trace.index(second + 1) + 1;
+      int from = samples.index(second);
+      int to = samples.index(second + 1) + 1;
       double squares = 0;
       double steep = times.length == 0 ? 0 : QUIET * strengths[nearest(second)];
       for (int i = from; i < to; i++) {
@@ -199,7 +203,7 @@ final class Lead {
         }
       }
       shares[second] =
-          times.length == 0 || !trace.absent.get(from, to).isEmpty()
+          times.length == 0 || !samples.absent.get(from, to).isEmpty()
               ? WORST_NOISE
               : Math.min(
                   WORST_NOISE, Math.sqrt(squares / (to - from)) / strengths[nearest(second)]);

@@ -49,7 +49,7 @@ final class LeadChoice {
   static List<Chosen> beats(List<Lead> leads) {
     leads.forEach(lead -> lead.markSpikes(leads));
     LeadChoice choice = new LeadChoice(leads);
-    List<Chosen> beats = choice.along(choice.course());
+    List<Chosen> beats = choice.along(choice.leadPerSecond());
     return beats.size() < 3 ? beats : choice.corrected(beats);
   }
 
@@ -64,7 +64,7 @@ final class LeadChoice {
     }
     for (int beat = 0; beat < lead.beats(); beat++) {
       costs[(int) lead.seconds(beat)] +=
-          UNLIKENESS_WEIGHT * Math.min(MAX_UNLIKENESS, 1 - lead.likeness(beat));
+          UNLIKENESS_WEIGHT * Math.min(MAX_UNLIKENESS, 1 - lead.similarity(beat));
     }
     for (Lead other : leads) {
       for (int beat = 0; beat < other.beats(); beat++) {
@@ -81,7 +81,7 @@ final class LeadChoice {
   }
 
   /// Returns the index of the chosen lead for each second.
-  private int[] course() {
+  private int[] leadPerSecond() {
     int[] course = new int[leads.getFirst().wholeSeconds()];
     double[][] totals = new double[leads.size()][];
     for (int lead = 0; lead < totals.length; lead++) {

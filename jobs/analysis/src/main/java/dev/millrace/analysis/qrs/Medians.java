@@ -30,7 +30,7 @@ public final class Medians {
   }
 
   /// Returns, for each value, the median of it and the `reach` values on each side.
-  public static double[] around(double[] values, int reach) {
+  public static double[] movingMedian(double[] values, int reach) {
     return moving(values, -reach, 2 * reach + 1);
   }
 

@@ -79,7 +79,7 @@ final class Morphology {
     this.leads = leads;
     this.beats = beats;
     this.intervals = IntStream.range(0, beats.size()).mapToDouble(this::interval).toArray();
-    this.usual = Medians.around(meanIntervals(), GROUP);
+    this.usual = Medians.movingMedian(meanIntervals(), GROUP);
     this.deviations = new double[beats.size()];
     this.weights = new double[beats.size()];
     this.atrial = new double[beats.size()];
@@ -183,7 +183,7 @@ final class Morphology {
             + lead.noise(seconds)
             + SPIKE_DOUBT * lead.spikesNear(seconds);
     double weight = 1 / (doubt * doubt * doubt);
-    double distance = distance(lead.trace, seconds, template.shape());
+    double distance = distance(lead.samples, seconds, template.shape());
     weights[beat] += weight;
     if (byWidth) {
       deviations[beat] +=
@@ -191,7 +191,8 @@ final class Morphology {
     } else {
       deviations[beat] += weight * distance / limit;
       atrial[beat] =
-          Math.max(atrial[beat], template.before().correlation(Shape.before(lead.trace, seconds)));
+          Math.max(
+              atrial[beat], template.before().correlation(Shape.before(lead.samples, seconds)));
     }
   }
 
@@ -201,13 +202,13 @@ final class Morphology {
           int own = lead.match(beat.seconds());
           return own >= 0
               && lead.isClear(own)
-              && Shape.at(lead.trace, lead.seconds(own)).hertz() > BeatTemplate.NARROW_HERTZ;
+              && Shape.at(lead.samples, lead.seconds(own)).hertz() > BeatTemplate.NARROW_HERTZ;
         });
   }
 
   private BeatTemplate template(Lead lead, double[] times, int[] models) {
     return BeatTemplate.of(
-        lead.trace,
+        lead.samples,
         IntStream.of(models).mapToDouble(beat -> times[beat]).toArray(),
         medianInterval(models));
   }
@@ -253,17 +254,17 @@ final class Morphology {
     return count == 0 ? new int[] {start} : models;
   }
 
-  private static double distance(Trace trace, double seconds, Shape shape) {
-    double distance = shape.distance(Shape.at(trace, seconds));
+  private static double distance(LeadSamples samples, double seconds, Shape shape) {
+    double distance = shape.distance(Shape.at(samples, seconds));
     return distance < OTHER_DISTANCE / 2
         ? distance
-        : shape.distanceNear(trace, seconds, SHIFT_SECONDS);
+        : shape.distanceNear(samples, seconds, SHIFT_SECONDS);
   }
 
   private List<Qrs> results(double startSeconds) {
     double[] poor = new double[beats.size()];
     Arrays.setAll(poor, i -> isPoor(beats.get(i)) ? 1 : 0);
-    double[] noisy = Medians.around(poor, NOISE_REACH);
+    double[] noisy = Medians.movingMedian(poor, NOISE_REACH);
     List<Qrs> results = new ArrayList<>();
     for (int i = 0; i < beats.size(); i++) {
       Chosen beat = beats.get(i);
@@ -286,19 +287,20 @@ final class Morphology {
 
   private boolean isPoor(Chosen beat) {
     Lead lead = leads.get(beat.lead());
-    return lead.likeness(beat.beat()) < MIN_LIKENESS
-        || (lead.noise(beat.seconds()) > MAX_NOISE && lead.likeness(beat.beat()) < CLEAN_LIKENESS);
+    return lead.similarity(beat.beat()) < MIN_LIKENESS
+        || (lead.noise(beat.seconds()) > MAX_NOISE
+            && lead.similarity(beat.beat()) < CLEAN_LIKENESS);
   }
 
   private Qrs.Pacing pacing(Chosen beat) {
     int spikes = 0;
     for (Lead lead : leads) {
-      spikes += PacingSpikes.precedes(lead.trace, secondsIn(lead, beat)) ? 1 : 0;
+      spikes += PacingSpikes.precedes(lead.samples, secondsIn(lead, beat)) ? 1 : 0;
     }
     if (spikes >= SPIKE_LEADS * leads.size()) {
       return Qrs.Pacing.SPIKE;
     }
-    Shape shape = Shape.at(leads.get(beat.lead()).trace, beat.seconds());
+    Shape shape = Shape.at(leads.get(beat.lead()).samples, beat.seconds());
     return shape.hertz() < BeatTemplate.WIDE_HERTZ ? Qrs.Pacing.WIDE : Qrs.Pacing.NONE;
   }
 }

@@ -34,7 +34,7 @@ final class Oscillations {
   /// The stretches of a block that begins at `startSeconds`, in the order of time.
   static List<Span> find(List<Lead> leads, double startSeconds) {
     List<Span> spans = new ArrayList<>();
-    int windows = (int) ((leads.getFirst().trace.seconds() - WINDOW_SECONDS) / STEP_SECONDS) + 1;
+    int windows = (int) ((leads.getFirst().samples.seconds() - WINDOW_SECONDS) / STEP_SECONDS) + 1;
     int first = 0;
     double least = 1;
     for (int window = 0; window <= windows; window++) {
@@ -62,7 +62,7 @@ final class Oscillations {
       if (showsBeats(lead, fromSeconds + WINDOW_SECONDS / 2)) {
         return 1;
       }
-      least = Math.min(least, leakage(lead.trace, fromSeconds));
+      least = Math.min(least, leakage(lead.samples, fromSeconds));
     }
     return least;
   }
@@ -76,22 +76,22 @@ final class Oscillations {
         && lead.seconds(beat) - lead.seconds(beat - 1) > 1 / LOWEST_HERTZ;
   }
 
-  private static double leakage(Trace trace, double fromSeconds) {
-    double[] wave = trace.wave;
-    int from = trace.index(fromSeconds);
-    int to = trace.index(fromSeconds + WINDOW_SECONDS);
-    int stride = Math.max(1, (int) (trace.hertz / USED_HERTZ));
+  private static double leakage(LeadSamples samples, double fromSeconds) {
+    double[] wave = samples.wave;
+    int from = samples.index(fromSeconds);
+    int to = samples.index(fromSeconds + WINDOW_SECONDS);
+    int stride = Math.max(1, (int) (samples.hertz / USED_HERTZ));
     double sizes = 0;
     double slopes = 0;
     for (int i = from; i < to; i += stride) {
       sizes += Math.abs(wave[i]);
       slopes += Math.abs(wave[i + 1] - wave[i]);
     }
-    double hertz = trace.hertz * slopes / sizes / (2 * Math.PI);
-    if (!(hertz >= LOWEST_HERTZ && hertz <= HIGHEST_HERTZ) || trace.absent.get((from + to) / 2)) {
+    double hertz = samples.hertz * slopes / sizes / (2 * Math.PI);
+    if (!(hertz >= LOWEST_HERTZ && hertz <= HIGHEST_HERTZ) || samples.absent.get((from + to) / 2)) {
       return 1;
     }
-    int half = (int) Math.round(trace.hertz / hertz / 2);
+    int half = (int) Math.round(samples.hertz / hertz / 2);
     double left = 0;
     double whole = 0;
     for (int i = from + half; i < to; i += stride) {

@@ -25,34 +25,34 @@ final class PacingSpikes {
 
   private PacingSpikes() {}
 
-  static boolean precedes(Trace trace, double seconds) {
-    int reach = (int) Math.max(1, HALF_WIDTH_SECONDS * trace.hertz);
-    int from = trace.index(seconds - EARLIEST_SECONDS);
-    int to = trace.index(seconds - LATEST_SECONDS);
-    int end = trace.index(seconds + BEAT_SECONDS);
-    if (trace.hertz < MIN_HERTZ || from < 4 * reach || end + reach >= trace.samples.length) {
+  static boolean precedes(LeadSamples samples, double seconds) {
+    int reach = (int) Math.max(1, HALF_WIDTH_SECONDS * samples.hertz);
+    int from = samples.index(seconds - EARLIEST_SECONDS);
+    int to = samples.index(seconds - LATEST_SECONDS);
+    int end = samples.index(seconds + BEAT_SECONDS);
+    if (samples.hertz < MIN_HERTZ || from < 4 * reach || end + reach >= samples.samples.length) {
       return false;
     }
     int peak = from;
     double height = 0;
     double sum = 0;
     for (int i = from; i <= to; i++) {
-      double bend = bend(trace.samples, i, reach);
+      double bend = bend(samples.samples, i, reach);
       sum += bend;
       if (bend > height) {
         height = bend;
         peak = i;
       }
     }
-    if (height <= TIMES_NOISE * sum / (to - from + 1) || !isImpulse(trace.samples, peak, reach)) {
+    if (height <= TIMES_NOISE * sum / (to - from + 1) || !isImpulse(samples.samples, peak, reach)) {
       return false;
     }
     for (int i = peak + 4 * reach; i <= end; i++) {
-      if (height < TIMES_BEAT * bend(trace.samples, i, reach)) {
+      if (height < TIMES_BEAT * bend(samples.samples, i, reach)) {
         return false;
       }
     }
-    return height > SHARE_OF_BEAT * trace.range(seconds - BEAT_SECONDS, seconds + BEAT_SECONDS);
+    return height > SHARE_OF_BEAT * samples.range(seconds - BEAT_SECONDS, seconds + BEAT_SECONDS);
   }
 
   /// Whether a peak is an impulse, whose bend is nearly as large as when measured over three times

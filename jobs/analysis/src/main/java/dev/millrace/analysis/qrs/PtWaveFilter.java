@@ -78,15 +78,15 @@ final class PtWaveFilter {
   /// early beat.
   private static final double DOUBTFUL_NEAR = 0.7;
 
-  private final Trace trace;
+  private final LeadSamples samples;
   private final NavigableSet<Double> beforeDoubtful = new TreeSet<>();
   private final NavigableMap<Double, Pair> found = new TreeMap<>();
   private List<Candidate> waves = List.of();
 
   private record Pair(Shape companion, Shape beat) {}
 
-  PtWaveFilter(Trace trace) {
-    this.trace = trace;
+  PtWaveFilter(LeadSamples samples) {
+    this.samples = samples;
   }
 
   /// Returns the waves that are beats, with the companions removed. Companions found in earlier
@@ -139,22 +139,22 @@ final class PtWaveFilter {
   /// before it, and has a broad T wave of its own, with the opposite sign.
   boolean isBeatAfter(Candidate wave, Candidate beat) {
     double seconds = wave.seconds();
-    double base = trace.at(seconds + T_FROM_SECONDS);
-    double height = trace.at(seconds) - base;
+    double base = samples.at(seconds + T_FROM_SECONDS);
+    double height = samples.at(seconds) - base;
     if (height(wave) > SMALLEST_BEAT * height(beat) && isComplexAfter(wave, beat)) {
       return true;
     }
     for (double after = OPPOSITE_FROM_SECONDS;
         after < OPPOSITE_TO_SECONDS;
         after += SAME_DISTANCE_SECONDS) {
-      double value = trace.at(seconds + after);
+      double value = samples.at(seconds + after);
       if (!((base - value) / height > SMALLEST_T
-          && (trace.at(seconds + FAR_SECONDS) - value) / height > SMALLEST_T)) {
+          && (samples.at(seconds + FAR_SECONDS) - value) / height > SMALLEST_T)) {
         return false;
       }
     }
     return Math.abs(height) > AS_TALL * height(beat)
-        && Math.abs(trace.at(seconds + FAR_SECONDS) - base) < SMALLEST_T * Math.abs(height);
+        && Math.abs(samples.at(seconds + FAR_SECONDS) - base) < SMALLEST_T * Math.abs(height);
   }
 
   /// Whether a wave can't be the T wave of the beat before it. Either it swings to both sides, or
@@ -163,17 +163,17 @@ final class PtWaveFilter {
     double at = wave.seconds();
     return at - beat.seconds() >= AFTER_T_SECONDS
         && wave.background() < CLEAN * beat.strength()
-        && (swingsBack(wave, trace.smooth(beat.seconds() - ONSET_SECONDS))
+        && (swingsBack(wave, samples.smooth(beat.seconds() - ONSET_SECONDS))
             || (bulges(beat.seconds() + T_FROM_SECONDS, at - ONSET_SECONDS, OWN_T * height(beat))
                 && bulges(at + T_FROM_SECONDS, at + T_END_SECONDS, OWN_T / 2 * height(wave))));
   }
 
   /// Whether the trace crosses the baseline soon after a wave, and returns.
   private boolean swingsBack(Candidate wave, double baseline) {
-    double level = trace.smooth(wave.seconds() + OPPOSITE_FROM_SECONDS - SAME_DISTANCE_SECONDS);
-    double height = trace.smooth(wave.seconds()) - level;
+    double level = samples.smooth(wave.seconds() + OPPOSITE_FROM_SECONDS - SAME_DISTANCE_SECONDS);
+    double height = samples.smooth(wave.seconds()) - level;
     for (double after = 0; after < T_FROM_SECONDS; after += SAME_DISTANCE_SECONDS / 2) {
-      double value = trace.smooth(wave.seconds() + after);
+      double value = samples.smooth(wave.seconds() + after);
       if ((level - value) / height > SMALLEST_T && (baseline - value) / height > OWN_T) {
         return true;
       }
@@ -184,10 +184,10 @@ final class PtWaveFilter {
   /// Whether the trace leaves the chord between two times by more than `least`. The foot of a broad
   /// wave is under the chord too, so the trace must also leave the level of the start.
   private boolean bulges(double from, double to, double least) {
-    double first = trace.smooth(from);
-    double slope = (trace.smooth(to) - first) / (to - from);
+    double first = samples.smooth(from);
+    double slope = (samples.smooth(to) - first) / (to - from);
     for (double at = from; at < to; at += SAME_DISTANCE_SECONDS / 2) {
-      double value = trace.smooth(at);
+      double value = samples.smooth(at);
       double bulge = value - first - slope * (at - from);
       if (Math.abs(bulge) > least && Math.signum(bulge) * (value - first) > least) {
         return true;
@@ -197,7 +197,7 @@ final class PtWaveFilter {
   }
 
   private double height(Candidate wave) {
-    return trace.range(wave.seconds() - T_FROM_SECONDS, wave.seconds() + T_FROM_SECONDS);
+    return samples.range(wave.seconds() - T_FROM_SECONDS, wave.seconds() + T_FROM_SECONDS);
   }
 
   private boolean accompanies(int index, int neighbour) {
@@ -228,7 +228,7 @@ final class PtWaveFilter {
 
   private boolean lacksTWave(Candidate wave) {
     double at = wave.seconds();
-    return trace.range(at + T_FROM_SECONDS, at + T_TO_SECONDS) < SMALLEST_T * height(wave);
+    return samples.range(at + T_FROM_SECONDS, at + T_TO_SECONDS) < SMALLEST_T * height(wave);
   }
 
   /// Whether most waves like the one at `index` have a similar partner at the same distance,
@@ -244,7 +244,7 @@ final class PtWaveFilter {
         alike++;
         double due = waves.get(i).seconds() + distance;
         accompanied +=
-            partner.shape().distanceNear(trace, due, SAME_DISTANCE_SECONDS) < same ? 1 : 0;
+            partner.shape().distanceNear(samples, due, SAME_DISTANCE_SECONDS) < same ? 1 : 0;
       }
     }
     return accompanied >= Math.max(least, MIN_SHARE * alike);

@@ -37,20 +37,21 @@ final class Shape {
   }
 
   /// The 200 ms around a time.
-  static Shape at(Trace trace, double seconds) {
-    return new Shape(trace.points(seconds - (POINTS - 1) * STEP_SECONDS / 2, STEP_SECONDS, POINTS));
+  static Shape at(LeadSamples samples, double seconds) {
+    return new Shape(
+        samples.points(seconds - (POINTS - 1) * STEP_SECONDS / 2, STEP_SECONDS, POINTS));
   }
 
   /// The region where a beat's P wave would be. Its linear slope is removed, because the filter
   /// introduces one before every beat.
-  static Shape before(Trace trace, double seconds) {
-    return withoutSlope(trace.points(seconds - P_WAVE_SECONDS, STEP_SECONDS, POINTS));
+  static Shape before(LeadSamples samples, double seconds) {
+    return withoutSlope(samples.points(seconds - P_WAVE_SECONDS, STEP_SECONDS, POINTS));
   }
 
   /// The unfiltered samples around a time, without their slope. A beat nearby does not distort it.
-  static Shape unfiltered(Trace trace, double seconds, double widthSeconds) {
+  static Shape unfiltered(LeadSamples samples, double seconds, double widthSeconds) {
     double[] points = new double[POINTS];
-    Arrays.setAll(points, i -> trace.smooth(seconds + widthSeconds * (i / (POINTS - 1.0) - 0.5)));
+    Arrays.setAll(points, i -> samples.smooth(seconds + widthSeconds * (i / (POINTS - 1.0) - 0.5)));
     return withoutSlope(points);
   }
 
@@ -103,11 +104,11 @@ final class Shape {
   }
 
   /// The least distance from the shapes of a trace within `reachSeconds` of a time.
-  double distanceNear(Trace trace, double seconds, double reachSeconds) {
+  double distanceNear(LeadSamples samples, double seconds, double reachSeconds) {
     double least = Double.POSITIVE_INFINITY;
     int shifts = (int) Math.round(2 * reachSeconds / STEP_SECONDS);
     for (int shift = -shifts; shift <= shifts; shift++) {
-      least = Math.min(least, distance(at(trace, seconds + shift * STEP_SECONDS / 2)));
+      least = Math.min(least, distance(at(samples, seconds + shift * STEP_SECONDS / 2)));
     }
     return least;
   }

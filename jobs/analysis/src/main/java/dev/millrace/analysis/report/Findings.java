@@ -1,7 +1,7 @@
 package dev.millrace.analysis.report;
 
 import dev.millrace.analysis.template.Template;
-import dev.millrace.tables.Doubt;
+import dev.millrace.tables.FormatQuestion;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -137,7 +137,8 @@ public final class Findings {
 
   /// Builds the report. The report of a failed analysis has the row counts and the warnings, but no
   /// results.
-  public Report report(String file, String template, Optional<String> failure, List<Doubt> doubts) {
+  public Report report(
+      String file, String template, Optional<String> failure, List<FormatQuestion> questions) {
     boolean done = failure.isEmpty();
     Map<String, Report.Channel> counted = new LinkedHashMap<>();
     channels.forEach((name, counter) -> counted.put(name, counter.channel()));
@@ -151,7 +152,7 @@ public final class Findings {
         file,
         template,
         failure,
-        doubts,
+        questions,
         rowsIn(),
         kept,
         duplicates,

@@ -3,7 +3,7 @@ package dev.millrace.analysis.report;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.client.operation.CohortOperations.Severity;
 import dev.millrace.client.operation.CohortOperations.Sparkline;
-import dev.millrace.tables.Doubt;
+import dev.millrace.tables.FormatQuestion;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +34,7 @@ public record Report(
     String file,
     String template,
     Optional<String> failure,
-    List<Doubt> doubts,
+    List<FormatQuestion> doubts,
     long rowsIn,
     long kept,
     long duplicates,

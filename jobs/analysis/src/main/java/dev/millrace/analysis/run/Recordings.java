@@ -4,16 +4,16 @@ import dev.millrace.analysis.cohort.CohortTable;
 import dev.millrace.analysis.io.Recording;
 import dev.millrace.analysis.layout.Layout;
 import dev.millrace.analysis.layout.OtherFormats;
-import dev.millrace.analysis.layout.Proposal;
+import dev.millrace.analysis.layout.TemplateProposal;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.signal.Signals;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.client.Files;
 import dev.millrace.model.BucketName;
-import dev.millrace.tables.BadRecording;
-import dev.millrace.tables.Doubt;
+import dev.millrace.tables.FormatQuestion;
 import dev.millrace.tables.Source;
 import dev.millrace.tables.TableFile;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -58,12 +58,12 @@ public final class Recordings {
     /// Completes a template for this recording. This reads the first rows of a table, and reads
     /// further only while something is undetermined.
     ///
-    /// @throws BadRecording if the recording can't be analysed
-    public Proposal propose(Template given, Layout.Depth depth) {
+    /// @throws UnreadableTableException if the recording can't be analysed
+    public TemplateProposal propose(Template given, Layout.Depth depth) {
       try {
         return Signals.isMain(files.getFirst().name())
-            ? new Proposal(given, List.of(), Optional.empty())
-            : Proposal.of(files.getFirst(), template(given), depth);
+            ? new TemplateProposal(given, List.of(), Optional.empty())
+            : TemplateProposal.of(files.getFirst(), template(given), depth);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -71,10 +71,10 @@ public final class Recordings {
 
     /// Returns the questions that must be answered before the analysis. An unreadable file has
     /// none, because its analysis will simply fail.
-    public List<Doubt> doubts(Template given) {
+    public List<FormatQuestion> questions(Template given) {
       try {
-        return propose(given, Layout.Depth.QUESTIONS).doubts();
-      } catch (BadRecording e) {
+        return propose(given, Layout.Depth.QUESTIONS).questions();
+      } catch (UnreadableTableException e) {
         return List.of();
       }
     }
@@ -173,7 +173,7 @@ public final class Recordings {
             .flatMap(part -> recording.sibling(part).stream())
             .forEach(files::add);
       }
-    } catch (BadRecording e) {
+    } catch (UnreadableTableException e) {
       // Ignore the error here. The recording's job will run into it too, and report it.
     }
     candidates.putIfAbsent(place, new Candidate(place, path, files));

@@ -5,7 +5,7 @@ import dev.millrace.analysis.ecg.EcgProbe;
 import dev.millrace.analysis.ecg.LeadNames;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.Template;
-import dev.millrace.tables.BadRecording;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.DoubleSummaryStatistics;
@@ -40,7 +40,8 @@ final class ChannelRoles {
   private final List<Integer> signs;
 
   /// @param channels the reader's channels, renamed so that their names are unique
-  /// @throws BadRecording if the template asks for a lead that the recording does not have
+  /// @throws UnreadableTableException if the template asks for a lead that the recording does not
+  ///   have
   ChannelRoles(
       String file,
       SignalReader reader,
@@ -112,7 +113,7 @@ final class ChannelRoles {
 
   private void reportNoLead(String file, Consumer<String> warnings) {
     if (template.lead().isPresent() || template.method().isPresent()) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           file,
           template
               .lead()

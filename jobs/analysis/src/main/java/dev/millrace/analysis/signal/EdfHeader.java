@@ -2,8 +2,8 @@ package dev.millrace.analysis.signal;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.UnreadableTableException;
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
@@ -67,13 +67,14 @@ record EdfHeader(
     return sampleBytes * signals.stream().mapToLong(Signal::samples).sum();
   }
 
-  /// @throws BadRecording if the file is not EDF
+  /// @throws UnreadableTableException if the file is not EDF
   static EdfHeader read(Source source) {
     String file = source.name();
     String fixed = new String(source.bytes(0, PART_BYTES), ISO_8859_1);
     boolean bdf = fixed.startsWith("BIOSEMI", 1);
     if (fixed.length() < PART_BYTES || !(bdf || text(fixed, 0, 8).equals("0"))) {
-      throw new BadRecording(file, "it has no EDF header", "export the recording as EDF or BDF");
+      throw new UnreadableTableException(
+          file, "it has no EDF header", "export the recording as EDF or BDF");
     }
     int count =
         (int) whole(file, "number of signals", text(fixed, 252, 4), 1, SignalReader.MAX_CHANNELS);
@@ -82,7 +83,8 @@ record EdfHeader(
     whole(file, "length of the header", text(fixed, 184, 8), length, length);
     String fields = new String(source.bytes(PART_BYTES, PART_BYTES * count), ISO_8859_1);
     if (fields.length() < PART_BYTES * count) {
-      throw new BadRecording(file, "it ends within its header", "copy the whole file again");
+      throw new UnreadableTableException(
+          file, "it ends within its header", "copy the whole file again");
     }
     List<Signal> signals = new ArrayList<>();
     for (int i = 0; i < count; i++) {
@@ -107,7 +109,7 @@ record EdfHeader(
             start(fixed),
             signals);
     if (header.recordBytes() / header.sampleBytes() > SignalReader.MAX_FRAME_SAMPLES) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           file,
           "a data record has more than " + SignalReader.MAX_FRAME_SAMPLES + " samples",
           "export it with shorter records");
@@ -155,7 +157,7 @@ record EdfHeader(
     double value = number(text);
     if (!(value >= least && value <= most && value == Math.rint(value))) {
       String right = least == most ? "" + least : "from " + least + " to " + most;
-      throw new BadRecording(
+      throw new UnreadableTableException(
           file,
           "the " + field + " is '" + text + "', and must be " + right,
           "export the recording again");

@@ -2,8 +2,8 @@ package dev.millrace.analysis.signal;
 
 import dev.millrace.analysis.report.RecordingClock;
 import dev.millrace.analysis.signal.EdfHeader.Signal;
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ final class EdfReader implements SignalReader {
   /// The onset of the first data record that has one, which is second 0.
   private double firstOnset = Double.NaN;
 
-  /// @throws BadRecording if the header is wrong, or no signal can be used
+  /// @throws UnreadableTableException if the header is wrong, or no signal can be used
   EdfReader(Source source, Consumer<String> warnings) {
     this.source = source;
     this.warnings = warnings;
@@ -151,7 +151,7 @@ final class EdfReader implements SignalReader {
     return !signal.isAnnotations() && signal.samples() > 0 && signal.hasRange();
   }
 
-  private BadRecording bad(String why, String remedy) {
-    return new BadRecording(source.name(), why, remedy);
+  private UnreadableTableException bad(String why, String remedy) {
+    return new UnreadableTableException(source.name(), why, remedy);
   }
 }

@@ -2,8 +2,8 @@ package dev.millrace.analysis.signal;
 
 import static dev.millrace.analysis.signal.FlacBits.require;
 
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.UnreadableTableException;
 import java.util.Arrays;
 import java.util.zip.DataFormatException;
 
@@ -37,7 +37,7 @@ final class FlacDecoder {
   private int length;
   private boolean damaged;
 
-  /// @throws BadRecording if the file does not begin as FLAC does
+  /// @throws UnreadableTableException if the file does not begin as FLAC does
   FlacDecoder(Source source, int bufferBytes) {
     this.in = new FlacBits(new ByteInput(source, 0, bufferBytes));
     try {
@@ -59,7 +59,7 @@ final class FlacDecoder {
         in.skipBytes(in.unsigned(24));
       }
     } catch (DataFormatException _) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           source.name(),
           "it has no FLAC header that can be used",
           "copy it again, or correct the format in the record's header");

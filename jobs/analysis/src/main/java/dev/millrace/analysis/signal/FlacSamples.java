@@ -1,8 +1,8 @@
 package dev.millrace.analysis.signal;
 
 import dev.millrace.analysis.signal.WfdbHeader.Signal;
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.UnreadableTableException;
 import java.util.List;
 
 /// The samples of a WFDB signal file in FLAC. Each signal is a channel of the stream, and the
@@ -18,7 +18,7 @@ final class FlacSamples implements SampleInput {
   private int blockLength;
   private long inBlock;
 
-  /// @throws BadRecording if the file is not what the header describes
+  /// @throws UnreadableTableException if the file is not what the header describes
   FlacSamples(Source source, List<Signal> signals, int bufferBytes) {
     Signal first = signals.getFirst();
     this.decoder = new FlacDecoder(source, bufferBytes);
@@ -26,7 +26,7 @@ final class FlacSamples implements SampleInput {
     if (decoder.channels() != signals.size()
         || decoder.bits() > first.format().bits()
         || signals.stream().anyMatch(signal -> signal.samplesPerFrame() != perFrame)) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           source.name(),
           "its %s channels of %s bits are not the signals that the header describes"
               .formatted(decoder.channels(), decoder.bits()),

@@ -3,8 +3,8 @@ package dev.millrace.analysis.signal;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.millrace.analysis.io.Recording;
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.UnreadableTableException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +34,7 @@ public final class SignalRedaction {
   ///
   /// @param files the recording's files, with the main file first
   /// @param mostRecords the maximum number of data records to search for annotations
-  /// @throws BadRecording if a header can't be read
+  /// @throws UnreadableTableException if a header can't be read
   public static Optional<List<Source>> of(List<Source> files, long mostRecords) {
     Source main = files.getFirst();
     List<String> parts = Signals.parts(Recording.of(files));
@@ -67,7 +67,7 @@ public final class SignalRedaction {
                 .replaceAll(it -> " ".repeat(it.group().length()))
                 .getBytes(ISO_8859_1));
     if (!WfdbHeader.read(blanked).equals(header)) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           file.name(), "its comments are not clear", "analyse it in the cluster");
     }
     return blanked;

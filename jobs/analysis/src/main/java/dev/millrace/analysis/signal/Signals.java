@@ -8,8 +8,8 @@ import dev.millrace.analysis.report.RecordingClock;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.table.TableAnalysis;
 import dev.millrace.analysis.template.Template;
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ public final class Signals {
 
   /// Writes the results of a recording, all but its report.
   ///
-  /// @throws BadRecording if it can't be analysed
+  /// @throws UnreadableTableException if it can't be analysed
   public static void analyse(
       Recording recording, Template template, Output output, Findings findings) throws IOException {
     String file = recording.main().name();
@@ -83,7 +83,7 @@ public final class Signals {
     if (roles.isTable()) {
       TableAnalysis.run(
           file,
-          new Trends(reader, roles, output, findings),
+          new VitalSignTable(reader, roles, output, findings),
           template,
           output,
           findings,
@@ -97,12 +97,12 @@ public final class Signals {
         signs =
             analyseSigns(
                 file,
-                new Trends(reader, roles, output, new Findings()),
+                new VitalSignTable(reader, roles, output, new Findings()),
                 template,
                 output,
                 findings);
         addClockTimes(reader.clock(), output);
-      } catch (BadRecording e) {
+      } catch (UnreadableTableException e) {
         findings.warn("the vital signs have no figures: " + e.getMessage());
         output.files().clear();
       }
@@ -116,7 +116,7 @@ public final class Signals {
   /// Analyses the vital signs of a recording that also has waveforms, and keeps their statistics
   /// and charts. The rows are counted later, with the waveforms.
   private static Map<String, Report.Sign> analyseSigns(
-      String file, Trends signs, Template template, Output output, Findings findings)
+      String file, VitalSignTable signs, Template template, Output output, Findings findings)
       throws IOException {
     Findings own = new Findings();
     TableAnalysis.run(
@@ -142,11 +142,11 @@ public final class Signals {
 
   private static void checkDamage(String file, Template template, Findings findings) {
     if (findings.rowsIn() == findings.rejectedRows()) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           file, "it has no samples that can be used", "copy the recording again");
     }
     if (findings.rejectedRows() > template.damageThreshold() * findings.rowsIn()) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           file,
           "%s of %s rows are damaged, and the template allows a share of %s"
               .formatted(findings.rejectedRows(), findings.rowsIn(), template.damageThreshold()),
@@ -158,7 +158,7 @@ public final class Signals {
     WfdbHeader header;
     try {
       header = WfdbHeader.read(file);
-    } catch (BadRecording e) {
+    } catch (UnreadableTableException e) {
       return;
     }
     header.signals().forEach(signal -> names.add(signal.file()));

@@ -35,7 +35,7 @@ final class Waveforms implements SignalReader.Frames {
   private final int timeDecimals;
   private final @Nullable NumberRows cleaned;
   private final CsvWriter rejects;
-  private final Track[] tracks;
+  private final ChannelProcessor[] processors;
   private final Map<Integer, ArterialWave> pressures = new TreeMap<>();
   private final boolean rejecting;
   private final int[] leads;
@@ -68,10 +68,11 @@ final class Waveforms implements SignalReader.Frames {
     this.timeDecimals = rows.timeDecimals();
     this.cleaned = template.writesCleaned() ? beginCleaned(channels, output) : null;
     this.rejects = output.csv("rejects.csv", "line", "reason", "text");
-    this.tracks = new Track[channels.size()];
-    for (int i = 0; i < tracks.length; i++) {
+    this.processors = new ChannelProcessor[channels.size()];
+    for (int i = 0; i < processors.length; i++) {
       boolean sign = !signs.isEmpty() && roles.signs().contains(i);
-      tracks[i] = new Track(channels.get(i), sign, signs, template, output, findings);
+      processors[i] =
+          new ChannelProcessor(channels.get(i), sign, signs, template, output, findings);
       Channel channel = channels.get(i);
       if (!sign
           && roles.hertz(i) >= ArterialWave.MIN_HERTZ
@@ -82,8 +83,8 @@ final class Waveforms implements SignalReader.Frames {
                 channel.name(), roles.hertz(i), reader.clock()::at, template, output, findings));
       }
     }
-    this.rejecting = Arrays.stream(tracks).anyMatch(Track::mayReject);
-    this.cells = new double[tracks.length][BATCH_ROWS];
+    this.rejecting = Arrays.stream(processors).anyMatch(ChannelProcessor::mayReject);
+    this.cells = new double[processors.length][BATCH_ROWS];
     this.leads = roles.leads().stream().mapToInt(Integer::intValue).toArray();
     this.leadHertz = leads.length == 0 ? 0 : roles.hertz(leads[0]);
     List<String> names = roles.leads().stream().map(lead -> channels.get(lead).name()).toList();
@@ -141,8 +142,8 @@ final class Waveforms implements SignalReader.Frames {
     if (cleaned != null) {
       cleaned.flush();
     }
-    for (Track track : tracks) {
-      track.finish(findings);
+    for (ChannelProcessor processor : processors) {
+      processor.finish(findings);
     }
     for (ArterialWave wave : pressures.values()) {
       wave.finish();
@@ -154,8 +155,8 @@ final class Waveforms implements SignalReader.Frames {
 
   private void gap(double toSeconds) throws IOException {
     endBatch();
-    for (Track track : tracks) {
-      track.beginGap(dueSeconds);
+    for (ChannelProcessor processor : processors) {
+      processor.beginGap(dueSeconds);
     }
     skipLeads(Math.max(0, Math.round(toSeconds * leadHertz) - leadSamples));
   }
@@ -168,8 +169,8 @@ final class Waveforms implements SignalReader.Frames {
   }
 
   private void row(double seconds, double[] values) throws IOException {
-    for (int i = 0; i < tracks.length; i++) {
-      if (rejecting && tracks[i].rejects(values[i])) {
+    for (int i = 0; i < processors.length; i++) {
+      if (rejecting && processors[i].rejects(values[i])) {
         rejectRow(seconds, values, i);
         return;
       }
@@ -184,13 +185,13 @@ final class Waveforms implements SignalReader.Frames {
   private void rejectRow(double seconds, double[] values, int cause) throws IOException {
     rejectRows(
         1,
-        tracks[cause].channel.name() + " is outside its range",
+        processors[cause].channel.name() + " is outside its range",
         CsvWriter.plain(values[cause])
             + " at second "
             + CsvWriter.plain(NumberRows.round(seconds, timeDecimals)));
-    for (int i = 0; i < tracks.length; i++) {
+    for (int i = 0; i < processors.length; i++) {
       if (values[i] != FrameRows.NOT_DUE) {
-        tracks[i].beginGap(seconds);
+        processors[i].beginGap(seconds);
       }
     }
     skipLeads(leads.length > 0 && values[leads[0]] != FrameRows.NOT_DUE ? 1 : 0);
@@ -205,8 +206,8 @@ final class Waveforms implements SignalReader.Frames {
   private void endBatch() throws IOException {
     output.check();
     findings.kept(batched);
-    for (int i = 0; i < tracks.length; i++) {
-      tracks[i].add(times, cells[i], batched);
+    for (int i = 0; i < processors.length; i++) {
+      processors[i].add(times, cells[i], batched);
     }
     for (var wave : pressures.entrySet()) {
       for (int row = 0; row < batched; row++) {
@@ -227,7 +228,7 @@ final class Waveforms implements SignalReader.Frames {
     boolean complete = true;
     for (int i = 0; i < leads.length; i++) {
       columns[i] = cells[leads[i]];
-      complete &= tracks[leads[i]].wasComplete();
+      complete &= processors[leads[i]].wasComplete();
     }
     if (complete) {
       analysis.addAll(columns, batched);
@@ -249,9 +250,9 @@ final class Waveforms implements SignalReader.Frames {
   private void write(NumberRows table) throws IOException {
     for (int row = 0; row < batched; row++) {
       table.cell(times[row], timeDecimals);
-      for (int i = 0; i < tracks.length; i++) {
+      for (int i = 0; i < processors.length; i++) {
         double cell = cells[i][row];
-        table.cell(cell == FrameRows.NOT_DUE ? Double.NaN : cell, tracks[i].decimals);
+        table.cell(cell == FrameRows.NOT_DUE ? Double.NaN : cell, processors[i].decimals);
       }
       table.endRow();
     }

@@ -2,8 +2,8 @@ package dev.millrace.analysis.signal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.UnreadableTableException;
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.LocalTime;
@@ -59,11 +59,12 @@ record WfdbHeader(
 
   record Segment(String name, long frames) {}
 
-  /// @throws BadRecording if the file is not a header, or uses what is not supported
+  /// @throws UnreadableTableException if the file is not a header, or uses what is not supported
   static WfdbHeader read(Source source) {
     String file = source.name();
     if (source.sizeBytes() > MAX_BYTES) {
-      throw new BadRecording(file, "it is too large for a WFDB header", "give the .hea file");
+      throw new UnreadableTableException(
+          file, "it is too large for a WFDB header", "give the .hea file");
     }
     List<String> lines =
         new String(source.bytes(0, MAX_BYTES), UTF_8)
@@ -83,7 +84,7 @@ record WfdbHeader(
       require(count >= 0 && hertz >= 1e-6 && hertz <= 1e6 && frames >= 0);
       require(frames / hertz <= SignalReader.MAX_SECONDS);
       if (lines.size() <= count) {
-        throw new BadRecording(
+        throw new UnreadableTableException(
             file,
             "it describes %s of its %s %s"
                 .formatted(lines.size() - 1, count, slash < 0 ? "signals" : "segments"),
@@ -101,7 +102,7 @@ record WfdbHeader(
       return new WfdbHeader(file, hertz, frames, start(fields), signals, segments);
     } catch (NumberFormatException e) {
       String line = lines.isEmpty() ? "" : lines.get(at);
-      throw new BadRecording(
+      throw new UnreadableTableException(
           file,
           "'%s' is not a line of a WFDB header"
               .formatted(line.substring(0, Math.min(line.length(), 100))),
@@ -124,7 +125,7 @@ record WfdbHeader(
     WfdbFormat code =
         WfdbFormat.of(Integer.parseInt(format.group(1)))
             .orElseThrow(() ->
-                new BadRecording(
+                new UnreadableTableException(
                     file,
                     "signal %s has format %s, which WFDB does not define"
                         .formatted(number, format.group(1)),

@@ -4,8 +4,8 @@ import dev.millrace.analysis.io.Recording;
 import dev.millrace.analysis.report.RecordingClock;
 import dev.millrace.analysis.signal.WfdbHeader.Segment;
 import dev.millrace.analysis.signal.WfdbHeader.Signal;
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,7 +38,7 @@ final class WfdbReader implements SignalReader {
   private final Set<Key> sampled = new HashSet<>();
   private int frameSamples;
 
-  /// @throws BadRecording if a header is missing or wrong
+  /// @throws UnreadableTableException if a header is missing or wrong
   WfdbReader(Recording recording, Consumer<String> warnings) {
     this.recording = recording;
     this.warnings = warnings;
@@ -52,10 +52,12 @@ final class WfdbReader implements SignalReader {
       }
     }
     if (channels.isEmpty()) {
-      throw new BadRecording(header.file(), "it has no signal", "give a record with signals");
+      throw new UnreadableTableException(
+          header.file(), "it has no signal", "give a record with signals");
     }
     if (seconds > MAX_SECONDS) {
-      throw new BadRecording(header.file(), "it is longer than 30 years", "correct the header");
+      throw new UnreadableTableException(
+          header.file(), "it is longer than 30 years", "correct the header");
     }
   }
 
@@ -107,7 +109,8 @@ final class WfdbReader implements SignalReader {
     long expected = declared > 0 ? declared : most;
     long count = Math.min(expected, shortest.storedFrames());
     if (count / header.hertz() > MAX_SECONDS) {
-      throw new BadRecording(segment.file(), "it is longer than 30 years", "correct the header");
+      throw new UnreadableTableException(
+          segment.file(), "it is longer than 30 years", "correct the header");
     }
     Arrays.fill(frame, Double.NaN);
     for (WfdbFile file : files) {
@@ -201,7 +204,8 @@ final class WfdbReader implements SignalReader {
     byFile.forEach((name, indexes) -> {
       List<Signal> stored = indexes.stream().map(signals::get).toList();
       if (stored.stream().map(Signal::format).distinct().count() > 1) {
-        throw new BadRecording(segment.file(), name + " has two formats", "correct the header");
+        throw new UnreadableTableException(
+            segment.file(), name + " has two formats", "correct the header");
       }
       for (int skew : stored.stream().mapToInt(Signal::skew).distinct().toArray()) {
         int[] wanted =
@@ -234,7 +238,7 @@ final class WfdbReader implements SignalReader {
         frameSamples += signal.samplesPerFrame();
       } else if (known.samplesPerFrame() != signal.samplesPerFrame()
           || !(first || known.unit().equalsIgnoreCase(signal.unit()))) {
-        throw new BadRecording(
+        throw new UnreadableTableException(
             segment.file(),
             signal.name() + " has another rate or unit than in the segments before",
             "analyse the segments one by one");
@@ -245,7 +249,7 @@ final class WfdbReader implements SignalReader {
           keys.get(i),
           new Channel(signal.name(), signal.unit(), signal.samplesPerFrame(), resolution));
       if (channels.size() > MAX_CHANNELS || frameSamples > MAX_FRAME_SAMPLES) {
-        throw new BadRecording(
+        throw new UnreadableTableException(
             segment.file(),
             "it has more than %s signals or %s samples in a frame"
                 .formatted(MAX_CHANNELS, MAX_FRAME_SAMPLES),
@@ -268,7 +272,7 @@ final class WfdbReader implements SignalReader {
     if (!found.segments().isEmpty()
         || Math.abs(found.hertz() / header.hertz() - 1) > 1e-6
         || (found.frames() > 0 && found.frames() != segment.frames())) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           found.file(),
           "it is not a segment of the rate and length that " + header.file() + " declares",
           "correct one of the headers");
@@ -280,7 +284,7 @@ final class WfdbReader implements SignalReader {
     return recording
         .sibling(name)
         .orElseThrow(() ->
-            new BadRecording(
+            new UnreadableTableException(
                 header.file(), "it needs the file " + name, "put that file into the same folder"));
   }
 }

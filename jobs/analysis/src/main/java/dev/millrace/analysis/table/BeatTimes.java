@@ -5,7 +5,7 @@ import dev.millrace.analysis.io.Output;
 import dev.millrace.analysis.report.Findings;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.analysis.vitals.Algorithm;
-import dev.millrace.analysis.vitals.Moment;
+import dev.millrace.analysis.vitals.Observation;
 import dev.millrace.analysis.vitals.Timeline;
 import java.io.IOException;
 
@@ -22,8 +22,8 @@ final class BeatTimes implements Algorithm {
   }
 
   @Override
-  public void add(Moment moment) throws IOException {
-    double seconds = timeline.seconds(moment.micros());
+  public void add(Observation observation) throws IOException {
+    double seconds = timeline.seconds(observation.micros());
     analysis.add(1000 * (seconds - lastSeconds));
     lastSeconds = seconds;
   }

@@ -162,7 +162,7 @@ final class ClockSteps {
   /// Determines which backward steps were real clock changes, and reports them.
   ///
   /// @return whether there were any
-  boolean decide(ExternalSort rows, Trace trace, TimeWriter clock) throws IOException {
+  boolean decide(ExternalSort rows, RowChangeLog changeLog, TimeWriter clock) throws IOException {
     // Ignore series whose rows are unordered, since those have short increasing runs by chance.
     states
         .values()
@@ -184,7 +184,7 @@ final class ClockSteps {
     steps.removeIf(step -> !step.hasNewValues());
     for (Step step : steps) {
       if (!waves && !step.repeatsTimes()) {
-        trace.tally(
+        changeLog.tally(
             "rows that go back between earlier ones are sorted by their times",
             step.line,
             clock.write(step.micros[0]));
@@ -194,7 +194,7 @@ final class ClockSteps {
     Set<Step> setBack = Set.copyOf(steps);
     states.values().forEach(state -> state.steps.retainAll(setBack));
     for (Step step : steps) {
-      trace.value(
+      changeLog.value(
           step.line,
           "time",
           "the clock steps back, and the rows after the step are kept with their times",

@@ -7,7 +7,7 @@ import dev.millrace.analysis.vitals.Cells;
 import dev.millrace.analysis.vitals.Cells.Cell;
 import dev.millrace.analysis.vitals.Cells.State;
 import dev.millrace.analysis.vitals.EvenRows;
-import dev.millrace.tables.BadRecording;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,7 +38,7 @@ final class Duplicates implements ExternalSort.Sink {
   private final String file;
   private final Layout layout;
   private final TimeWriter clock;
-  private final Trace trace;
+  private final RowChangeLog changeLog;
   private final boolean conflictFails;
   private final ExternalSort.Sink kept;
   private final Set<Integer> notCompared = new HashSet<>();
@@ -47,11 +47,15 @@ final class Duplicates implements ExternalSort.Sink {
   private @Nullable Reading first;
 
   Duplicates(
-      Layout layout, TimeWriter clock, Trace trace, boolean conflictFails, ExternalSort.Sink kept) {
+      Layout layout,
+      TimeWriter clock,
+      RowChangeLog changeLog,
+      boolean conflictFails,
+      ExternalSort.Sink kept) {
     this.file = layout.table().file();
     this.layout = layout;
     this.clock = clock;
-    this.trace = trace;
+    this.changeLog = changeLog;
     this.conflictFails = conflictFails;
     this.kept = kept;
     IntStream.of(layout.fields().where(field -> field.use() == Field.Use.ROW_NUMBER))
@@ -93,7 +97,7 @@ final class Duplicates implements ExternalSort.Sink {
       return;
     }
     if (added.size() < row.cells().list().size()) {
-      trace.note(
+      changeLog.note(
           row.line(),
           "",
           "only the values that line " + earlier.line() + " lacks are kept",
@@ -126,7 +130,7 @@ final class Duplicates implements ExternalSort.Sink {
   /// Keeps a row even if it has the same time as the previous one.
   void addSample(Reading row) throws IOException {
     if (first != null && first.hasKeyOf(row)) {
-      trace.tally(
+      changeLog.tally(
           "samples with the time of the one before are kept in the order of the file",
           row.line(),
           clock.write(row.micros()));
@@ -135,7 +139,7 @@ final class Duplicates implements ExternalSort.Sink {
   }
 
   void addDuplicate(Reading row, long equalLine) throws IOException {
-    trace.duplicate(row.line(), equalLine, text(row));
+    changeLog.duplicate(row.line(), equalLine, text(row));
   }
 
   /// Returns the cells that are compared to decide whether two rows are duplicates.
@@ -152,17 +156,18 @@ final class Duplicates implements ExternalSort.Sink {
 
   private void conflict(Reading row, Reading earlier) throws IOException {
     if (conflictFails) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           file,
           "lines " + earlier.line() + " and " + row.line() + " have the same key and other values",
           "correct one, or change duplicates.conflict in the template");
     } else {
-      trace.conflict(row.line(), earlier.line(), text(row));
+      changeLog.conflict(row.line(), earlier.line(), text(row));
       List<Cell> lost =
           row.cells().list().stream()
               .filter(cell -> !cell.equals(known.get(cell.field())))
               .toList();
-      trace.setAside.add(row.line(), List.of(new SetAside.Guess(row.person(), Cells.of(lost))));
+      changeLog.inspector.add(
+          row.line(), List.of(new RejectedRowInspector.Guess(row.person(), Cells.of(lost))));
     }
   }
 

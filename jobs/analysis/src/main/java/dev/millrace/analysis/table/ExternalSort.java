@@ -132,7 +132,7 @@ final class ExternalSort {
       runs.getLast().add(reading);
       rowsInOrder += following == null ? 1 : 1 + following.count();
     } else if (following != null) {
-      pass(reading, this::add);
+      emit(reading, this::add);
     } else {
       batch.add(reading);
       batchBytes += reading.heapBytes();
@@ -142,7 +142,7 @@ final class ExternalSort {
     }
   }
 
-  private static void pass(Reading reading, Sink sink) throws IOException {
+  private static void emit(Reading reading, Sink sink) throws IOException {
     EvenRows following = reading.following();
     sink.add(following == null ? reading : reading.with(null));
     if (following != null) {
@@ -152,7 +152,7 @@ final class ExternalSort {
 
   /// Emits the head of a run, and returns whether the run has more readings. The head's block of
   /// following rows is emitted with it, unless the head of another run falls among them.
-  private static boolean passHead(Run run, @Nullable Run other, Sink sink) throws IOException {
+  private static boolean emitHead(Run run, @Nullable Run other, Sink sink) throws IOException {
     Reading head = run.head();
     EvenRows rows = head.following();
     if (rows != null
@@ -163,7 +163,7 @@ final class ExternalSort {
       run.last = head.follower(rows, 0).with(rows.withoutFirst());
       return true;
     }
-    pass(head, sink);
+    emit(head, sink);
     return run.advance();
   }
 
@@ -229,7 +229,7 @@ final class ExternalSort {
       if (done % 128 == 0) {
         output.check();
       }
-      if (!passHead(run, heads.peek(), sink)) {
+      if (!emitHead(run, heads.peek(), sink)) {
         run = heads.poll();
       } else if (!heads.isEmpty() && order.compare(run.head(), heads.element().head()) > 0) {
         heads.add(run);

@@ -7,7 +7,7 @@ import dev.millrace.analysis.layout.Layout;
 import dev.millrace.analysis.report.Findings;
 import dev.millrace.analysis.vitals.Algorithm;
 import dev.millrace.analysis.vitals.Cells;
-import dev.millrace.analysis.vitals.Moment;
+import dev.millrace.analysis.vitals.Observation;
 import dev.millrace.analysis.vitals.Timeline;
 import java.io.IOException;
 
@@ -30,12 +30,12 @@ final class IntervalTable implements Algorithm {
   }
 
   @Override
-  public void add(Moment moment) throws IOException {
-    Cells cells = moment.cells();
+  public void add(Observation observation) throws IOException {
+    Cells cells = observation.cells();
     for (int i = 0; i < cells.size(); i++) {
       // A table with a fixed rate has 0 or an empty cell between beats.
       if (cells.field(i) == field && cells.value(i) != 0 && cells.state(i) != Cells.State.MISSING) {
-        analysis.add(timeline.seconds(moment.micros()), cells.value(i) * unitMillis);
+        analysis.add(timeline.seconds(observation.micros()), cells.value(i) * unitMillis);
       }
     }
   }

@@ -5,7 +5,7 @@ import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.vitals.Algorithm;
 import dev.millrace.analysis.vitals.ArterialWave;
 import dev.millrace.analysis.vitals.Cells;
-import dev.millrace.analysis.vitals.Moment;
+import dev.millrace.analysis.vitals.Observation;
 import dev.millrace.analysis.vitals.Timeline;
 import java.io.IOException;
 
@@ -17,10 +17,10 @@ record PressureColumn(int field, Timeline timeline, ArterialWave wave) implement
   }
 
   @Override
-  public void add(Moment moment) throws IOException {
+  public void add(Observation observation) throws IOException {
     wave.add(
-        timeline.seconds(moment.micros()),
-        moment.cells().find(field).map(Cells.Cell::number).orElse(Double.NaN));
+        timeline.seconds(observation.micros()),
+        observation.cells().find(field).map(Cells.Cell::number).orElse(Double.NaN));
   }
 
   @Override

@@ -207,11 +207,11 @@ final class RowReader {
 
   /// Returns the possible interpretations of a rejected row, whose extra or missing cells may be at
   /// any position.
-  List<SetAside.Guess> guesses(Table.Row row) {
+  List<RejectedRowInspector.Guess> guesses(Table.Row row) {
     List<String> written = Objects.requireNonNullElse(row.cells(), row.line().cells());
     int surplus = written.size() - header.names().size();
     int last = surplus == 0 ? 0 : Math.min(written.size(), header.names().size());
-    List<SetAside.Guess> guesses = new ArrayList<>();
+    List<RejectedRowInspector.Guess> guesses = new ArrayList<>();
     for (int place = last; place >= 0; place -= 1 + last / MAX_GUESSES) {
       List<String> texts = new ArrayList<>(written);
       if (surplus > 0) {
@@ -223,7 +223,7 @@ final class RowReader {
       Reading.Series series = series(texts);
       // Don't let the time of a short row be mistaken for a value.
       if (cells != null && (place == last || !time.text(texts).isEmpty())) {
-        guesses.add(new SetAside.Guess(series == null ? "" : series.person(), cells));
+        guesses.add(new RejectedRowInspector.Guess(series == null ? "" : series.person(), cells));
       }
     }
     return guesses;

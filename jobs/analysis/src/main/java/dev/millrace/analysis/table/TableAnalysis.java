@@ -16,11 +16,11 @@ import dev.millrace.analysis.vitals.ArterialWave;
 import dev.millrace.analysis.vitals.EvenRows;
 import dev.millrace.analysis.vitals.Timeline;
 import dev.millrace.analysis.vitals.VitalSigns;
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.CsvWriter;
 import dev.millrace.tables.DateText;
 import dev.millrace.tables.Rows;
 import dev.millrace.tables.Table;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ public final class TableAnalysis {
   private final Output output;
   private final Findings findings;
   private final Template.Conflict conflict;
-  private final Trace trace;
+  private final RowChangeLog changeLog;
   private final RowReader reader;
   private final TimeReader clock;
   private final ClockSteps steps;
@@ -74,7 +74,7 @@ public final class TableAnalysis {
             .duplicates()
             .flatMap(Template.Duplicates::conflict)
             .orElse(Template.Conflict.FIRST);
-    this.trace = new Trace(output, layout.fields());
+    this.changeLog = new RowChangeLog(output, layout.fields());
     this.reader = new RowReader(layout);
     this.clock = new TimeReader(file, timing.clock());
     this.steps = new ClockSteps(layout.fields(), layout.fast());
@@ -84,9 +84,9 @@ public final class TableAnalysis {
   /// Analyses a table.
   ///
   /// @param cleanedFile opens the output stream for `cleaned.csv`, given the file's name
-  /// @throws BadRecording if the table can't be analysed, or has more damaged rows than the
-  ///   template allows
-  /// @throws OpenDoubts if the table is ambiguous
+  /// @throws UnreadableTableException if the table can't be analysed, or has more damaged rows than
+  ///   the template allows
+  /// @throws AmbiguousFileException if the table is ambiguous
   public static void run(
       String file,
       Rows.Opener table,
@@ -101,7 +101,7 @@ public final class TableAnalysis {
       analysis.read();
     } catch (Table.MoreColumns _) {
       analysis.sort.discard();
-      output.files().keySet().removeAll(Trace.FILES);
+      output.files().keySet().removeAll(RowChangeLog.FILES);
       analysis = new TableAnalysis(layout.withAllColumns(output::check), output, findings);
       analysis.read();
     }
@@ -163,14 +163,14 @@ public final class TableAnalysis {
         case RowReader.Continued rows -> take(rows);
         case RowReader.TitleOrHeader(Rows.Line line) -> {
           lastLine = line.number();
-          trace.note(line.number(), "", "title or header", line.text());
+          changeLog.note(line.number(), "", "title or header", line.text());
         }
         case RowReader.Rejected(Table.Row row, String reason) -> {
           Rows.Line line = row.line();
-          trace.setAside.add(line.number(), reader.guesses(row));
+          changeLog.inspector.add(line.number(), reader.guesses(row));
           clock.skip();
           lastLine = line.number();
-          trace.reject(line.number(), reason, line.text());
+          changeLog.reject(line.number(), reason, line.text());
         }
       }
     }
@@ -204,13 +204,13 @@ public final class TableAnalysis {
   private @Nullable Reading accept(RowReader.Valid row) throws IOException {
     long micros = clock.read(row.stamp(), row.series(), row.line());
     if (micros == DateText.NONE) {
-      trace.reject(row.line(), "not a valid time", row.text());
-      trace.setAside.add(
-          row.line(), List.of(new SetAside.Guess(row.series().person(), row.cells())));
+      changeLog.reject(row.line(), "not a valid time", row.text());
+      changeLog.inspector.add(
+          row.line(), List.of(new RejectedRowInspector.Guess(row.series().person(), row.cells())));
       return null;
     }
     if (row.text().indexOf('\uFFFD') >= 0) {
-      trace.value(
+      changeLog.value(
           row.line(),
           "text",
           "bytes of another encoding were replaced: set dialect.encoding",
@@ -219,7 +219,7 @@ public final class TableAnalysis {
     if (timing.clock().basis() == RowClock.Basis.ROWS
         && firstPerson != null
         && row.line() > lastLine + 1) {
-      trace.tally("empty rows before a sample take no time", row.line(), row.text());
+      changeLog.tally("empty rows before a sample take no time", row.line(), row.text());
     }
     lastLine = row.line();
     var reading = new Reading(row.series(), 0, micros, row.line(), row.cells());
@@ -249,19 +249,20 @@ public final class TableAnalysis {
     long damaged;
     try {
       if (earliest == Long.MAX_VALUE) {
-        throw trace
+        throw changeLog
             .firstReject()
             .map(first ->
-                new BadRecording(
+                new UnreadableTableException(
                     file,
                     "it has no valid row, and " + first,
                     "see rejects.csv, and check the clock of the template"))
-            .orElseGet(
-                () -> new BadRecording(file, "it has no row after the header", "export it again"));
+            .orElseGet(() ->
+                new UnreadableTableException(
+                    file, "it has no row after the header", "export it again"));
       }
       for (Field field : layout.fields().all()) {
         if (field.hasRules() && !field.listed()) {
-          trace.note(
+          changeLog.note(
               layout.table().start().lastLine(),
               field.column().name(),
               "known by the words of its name",
@@ -275,12 +276,12 @@ public final class TableAnalysis {
                   ? cleanedFile.apply("cleaned.csv")
                   : OutputStream.nullOutputStream());
     } finally {
-      trace.addTo(findings);
+      changeLog.addTo(findings);
     }
     damaged += findings.rejectedRows();
     double share = layout.template().damageThreshold();
     if (damaged > share * findings.rowsIn()) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           file,
           "%s of %s rows are damaged, and the template allows a share of %s"
               .formatted(damaged, findings.rowsIn(), CsvWriter.plain(share)),
@@ -292,7 +293,7 @@ public final class TableAnalysis {
   /// prefers later rows or forbids conflicts, because it has then already defined what repeated
   /// times mean.
   private void separateStretches() throws IOException {
-    if (conflict == Template.Conflict.FIRST && steps.decide(sort, trace, clock.writer())) {
+    if (conflict == Template.Conflict.FIRST && steps.decide(sort, changeLog, clock.writer())) {
       ExternalSort byTime = sort;
       sort = newSort();
       byTime.finish(row -> sort.add(steps.place(row)));
@@ -302,9 +303,11 @@ public final class TableAnalysis {
   /// Returns the number of kept rows that are damaged.
   private long clean(OutputStream cleaned) throws IOException {
     try (var kept =
-        new KeptRows(layout, clock.writer(), trace, output, algorithms(), hasSamples(), cleaned)) {
+        new CleanedRowSink(
+            layout, clock.writer(), changeLog, output, algorithms(), hasSamples(), cleaned)) {
       var duplicates =
-          new Duplicates(layout, clock.writer(), trace, conflict == Template.Conflict.FAIL, kept);
+          new Duplicates(
+              layout, clock.writer(), changeLog, conflict == Template.Conflict.FAIL, kept);
       if (hasSamples() && timing.clock().basis() == RowClock.Basis.TIMES) {
         var rounded =
             new RoundedTimes(

@@ -12,8 +12,8 @@ import dev.millrace.analysis.report.Findings;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.vitals.Algorithm;
 import dev.millrace.analysis.vitals.Cells;
-import dev.millrace.analysis.vitals.Moment;
-import dev.millrace.tables.BadRecording;
+import dev.millrace.analysis.vitals.Observation;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -42,7 +42,7 @@ final class WaveTable implements Algorithm {
 
   private final double[] values;
   private final double[] leads;
-  private @Nullable Moment last;
+  private @Nullable Observation last;
   private long samples;
   private long rowsOfLastTime;
   private long stepMicros;
@@ -96,21 +96,21 @@ final class WaveTable implements Algorithm {
   }
 
   @Override
-  public void add(Moment moment) throws IOException {
+  public void add(Observation observation) throws IOException {
     if (last != null) {
-      if (!last.person().equals(moment.person())) {
-        throw new BadRecording(
+      if (!last.person().equals(observation.person())) {
+        throw new UnreadableTableException(
             file, "it has the ECGs or waves of several persons", "save one file for each");
       }
-      if (moment.micros() != last.micros()) {
-        fillGap(moment.micros() - last.micros());
+      if (observation.micros() != last.micros()) {
+        fillGap(observation.micros() - last.micros());
         rowsOfLastTime = 0;
       }
     }
     rowsOfLastTime++;
-    last = moment;
+    last = observation;
     Arrays.fill(values, Double.NaN);
-    Cells cells = moment.cells();
+    Cells cells = observation.cells();
     for (int i = 0; i < cells.size(); i++) {
       int position = positions[cells.field(i)];
       if (position >= 0) {

@@ -2,9 +2,9 @@
 ///
 /// Once the layout is known, `RowReader` validates the rows in parallel, and `ExternalSort` orders
 /// them by person and time in bounded memory. `ClockSteps` keeps apart the rows from before and
-/// after a clock change, and `Duplicates` removes repeated rows. `KeptRows` then writes
+/// after a clock change, and `Duplicates` removes repeated rows. `CleanedRowSink` then writes
 /// `cleaned.csv` and feeds the algorithms. Every input row is counted as kept, duplicate or
-/// rejected, and `Trace` logs every row or value that is dropped or changed.
+/// rejected, and `RowChangeLog` logs every row or value that is dropped or changed.
 @NullMarked
 package dev.millrace.analysis.table;
 

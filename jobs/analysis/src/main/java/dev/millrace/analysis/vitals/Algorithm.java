@@ -5,7 +5,7 @@ import java.io.IOException;
 /// Computes results from cleaned values. It depends on nothing but them and the template.
 public interface Algorithm {
   /// Adds the next values. They arrive ordered by person and time.
-  void add(Moment moment) throws IOException;
+  void add(Observation observation) throws IOException;
 
   /// Completes the files and the findings.
   void finish() throws IOException;
@@ -13,7 +13,7 @@ public interface Algorithm {
   /// Adds rows that are each a moment of their own.
   default void addAll(String person, EvenRows rows) throws IOException {
     for (int i = 0; i < rows.count(); i++) {
-      add(rows.moment(person, i));
+      add(rows.observation(person, i));
     }
   }
 }

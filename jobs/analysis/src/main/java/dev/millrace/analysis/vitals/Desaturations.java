@@ -26,8 +26,8 @@ final class Desaturations {
   private static final int MASK = 127;
 
   private final double[] ring = new double[MASK + 1];
-  private final Falls byThree = new Falls(3);
-  private final Falls byFour = new Falls(4);
+  private final DesaturationCounter byThree = new DesaturationCounter(3);
+  private final DesaturationCounter byFour = new DesaturationCounter(4);
 
   /// The last peaks in a row, the newest one first; 0 where there is none.
   private final double[] peaks = new double[3];
@@ -49,13 +49,13 @@ final class Desaturations {
   private double sum;
   private long unsampledMicros;
 
-  private final class Falls {
+  private final class DesaturationCounter {
     private final double depth;
     double baseline;
     long fallenSeconds;
     long count;
 
-    Falls(int points) {
+    DesaturationCounter(int points) {
       this.depth = points - TOLERANCE;
     }
 

@@ -87,8 +87,8 @@ public final class EvenRows {
     return cells;
   }
 
-  Moment moment(String person, int row) {
-    return new Moment(person, micros(row), cells(row));
+  Observation observation(String person, int row) {
+    return new Observation(person, micros(row), cells(row));
   }
 
   /// An upper estimate of its size on the heap, and of what [#write] writes.

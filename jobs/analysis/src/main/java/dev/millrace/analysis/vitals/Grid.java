@@ -42,11 +42,13 @@ final class Grid {
   }
 
   /// Adds a value. Those of another person may follow only after [#flush].
-  void add(Moment moment, int field, double value) throws IOException {
-    if (!filled || moment.micros() < fromMicros || moment.micros() >= fromMicros + stepMicros) {
+  void add(Observation observation, int field, double value) throws IOException {
+    if (!filled
+        || observation.micros() < fromMicros
+        || observation.micros() >= fromMicros + stepMicros) {
       flush();
-      person = moment.person();
-      fromMicros = moment.micros() - Math.floorMod(moment.micros(), stepMicros);
+      person = observation.person();
+      fromMicros = observation.micros() - Math.floorMod(observation.micros(), stepMicros);
       filled = true;
     }
     sums[field] += value;

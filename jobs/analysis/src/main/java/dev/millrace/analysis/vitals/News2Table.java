@@ -107,20 +107,20 @@ final class News2Table {
             "atLeast");
   }
 
-  void add(Moment moment) throws IOException {
+  void add(Observation observation) throws IOException {
     if (idle) {
       incomplete++;
       return;
     }
-    Map<Parameter, Double> own = parameters(moment.cells());
-    long micros = moment.micros();
+    Map<Parameter, Double> own = parameters(observation.cells());
+    long micros = observation.micros();
     if (micros < lastMicros
         || micros - roundMicros > ROUND_MICROS
         || !Collections.disjoint(ofRound, own.keySet())) {
       endRound();
     }
     if (ofRound.isEmpty()) {
-      person = moment.person();
+      person = observation.person();
       roundMicros = micros;
     }
     lastMicros = micros;
@@ -135,7 +135,7 @@ final class News2Table {
       return;
     }
     for (int row = from; row < to; row++) {
-      add(rows.moment(name, row));
+      add(rows.observation(name, row));
     }
   }
 

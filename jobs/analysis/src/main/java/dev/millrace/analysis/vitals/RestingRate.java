@@ -73,7 +73,7 @@ final class RestingRate {
       endWindow();
       elevated = new Span();
     }
-    long observed = Math.min(lengthMicros, Burden.SPOT_MICROS);
+    long observed = Math.min(lengthMicros, SignLimitTracker.SPOT_MICROS);
     window.add(micros, observed, (value - level) * observed, value, micros);
     endMicros = micros + lengthMicros;
     if (window.observedMicros >= WINDOW_MICROS) {

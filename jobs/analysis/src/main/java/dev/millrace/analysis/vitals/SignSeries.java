@@ -35,10 +35,10 @@ final class SignSeries {
 
   private final ChannelCounter counter;
   private final Windows windows;
-  private final Burden burden;
-  private final Lapses lapses;
+  private final SignLimitTracker limitTracker;
+  private final DataGaps dataGaps;
   private final Trend trend = new Trend();
-  private final Sittings sittings = new Sittings();
+  private final RepeatedSpotChecks spotChecks = new RepeatedSpotChecks();
   private final List<Sample> ahead = new ArrayList<>();
   private final long[] steps = new long[NEARBY_STEPS];
 
@@ -88,14 +88,14 @@ final class SignSeries {
 
     this.counter = new ChannelCounter(column.unit().orElse(""));
     this.windows = new Windows(tables, person, column);
-    this.burden = new Burden(tables, person, column);
+    this.limitTracker = new SignLimitTracker(tables, person, column);
     this.intermittent =
         switch (column.news2().orElse(null)) {
           case SPO2, PULSE, RESPIRATION -> false;
           case SYSTOLIC, TEMPERATURE, OXYGEN, CONSCIOUSNESS -> true;
           case null -> column.min().isPresent();
         };
-    this.lapses = new Lapses(tables, column, intermittent);
+    this.dataGaps = new DataGaps(tables, column, intermittent);
   }
 
   ChannelCounter counter() {
@@ -121,9 +121,9 @@ final class SignSeries {
     Cells.State state = cells.state(index);
     if (state == Cells.State.OFF_SCALE) {
       offScale++;
-      lapses.word(micros, cells.text(index));
+      dataGaps.word(micros, cells.text(index));
     } else if (state == Cells.State.NOT_A_NUMBER) {
-      lapses.unreadable(micros, cells.text(index));
+      dataGaps.unreadable(micros, cells.text(index));
     }
     newZeros += Double.isNaN(value) && cells.number(index) == 0 ? 1 : 0;
     if (intermittent && Double.isNaN(value)) {
@@ -159,7 +159,7 @@ final class SignSeries {
         measured
             && ahead.isEmpty()
             && !skipped
-            && !sittings.active()
+            && !spotChecks.active()
             && moment == lastMoment
             && absentMicros == NONE
             && intervalMicros == rows.stepMicros()
@@ -167,7 +167,7 @@ final class SignSeries {
             && drawnMicros <= lastValueMicros
             && tables.gapSeconds().isEmpty();
     return steady
-        ? burden.endOfSteady(rows, index, from, Math.min(to, windows.endOfWindow(rows, from)))
+        ? limitTracker.endOfSteady(rows, index, from, Math.min(to, windows.endOfWindow(rows, from)))
         : from;
   }
 
@@ -175,7 +175,7 @@ final class SignSeries {
   void addAll(ColumnSlice slice) throws IOException {
     // Further equal steps change nothing.
     for (int i = 0; i < Math.min(slice.count, NEARBY_STEPS); i++) {
-      lapses.step(slice.micros(i - 1), slice.micros(i));
+      dataGaps.step(slice.micros(i - 1), slice.micros(i));
       addStep(slice.stepMicros);
     }
     lastMoment += slice.count;
@@ -184,7 +184,7 @@ final class SignSeries {
     lastValue = slice.last();
     counter.addAll(slice.values, slice.count);
     windows.addAll(slice);
-    burden.addAll(slice);
+    limitTracker.addAll(slice);
     for (int i = 0; i < slice.count; i++) {
       trend.add(slice.seconds[i], slice.values[i]);
     }
@@ -203,7 +203,7 @@ final class SignSeries {
   private void takeAhead(int needed) throws IOException {
     if (!measured) {
       measured = true;
-      sittings.detect(stepsAhead(0, LOOK_AHEAD).toArray());
+      spotChecks.detect(stepsAhead(0, LOOK_AHEAD).toArray());
       useInterval(medianStep(0, LOOK_AHEAD));
       long adjacent =
           ahead.stream()
@@ -233,7 +233,7 @@ final class SignSeries {
   /// The median of up to `most` steps after a waiting cell. 0 without any.
   private long medianStep(int from, int most) {
     long[] sorted =
-        stepsAhead(from, most).filter(step -> !sittings.isRepeat(step)).sorted().toArray();
+        stepsAhead(from, most).filter(step -> !spotChecks.isRepeat(step)).sorted().toArray();
     return sorted.length == 0 ? 0 : sorted[(sorted.length - 1) / 2];
   }
 
@@ -249,8 +249,8 @@ final class SignSeries {
   }
 
   private void addStep(long micros) {
-    sittings.add(micros);
-    if (sittings.isRepeat(micros)) {
+    spotChecks.add(micros);
+    if (spotChecks.isRepeat(micros)) {
       return;
     }
     steps[(int) (stepCount++ % NEARBY_STEPS)] = micros;
@@ -281,13 +281,13 @@ final class SignSeries {
         endGap(micros);
       }
       if (lastValueMicros != NONE) {
-        lapses.step(lastValueMicros, micros);
+        dataGaps.step(lastValueMicros, micros);
       }
       lastValueMicros = micros;
       lastValue = value;
       zerosInGap = 0;
       windows.add(micros, value);
-      burden.add(micros, value, sittings.active());
+      limitTracker.add(micros, value, spotChecks.active());
       trend.add(tables.timeline().seconds(micros), value);
       draw(micros, value);
     }
@@ -311,7 +311,7 @@ final class SignSeries {
       endGap(lastMicros + intervalMicros);
     }
     windows.flush();
-    burden.interrupt(lastValueMicros + intervalMicros);
+    limitTracker.interrupt(lastValueMicros + intervalMicros);
     lastValueMicros = NONE;
   }
 
@@ -346,13 +346,13 @@ final class SignSeries {
     }
     gaps++;
     if (lastValueMicros != NONE) {
-      lapses.lastValue(lastValueMicros, lastValue, toMicros - lastValueMicros);
+      dataGaps.lastValue(lastValueMicros, lastValue, toMicros - lastValueMicros);
     }
-    lapses.gap(from, toMicros, intervalMicros, dropped);
+    dataGaps.gap(from, toMicros, intervalMicros, dropped);
     gapMicros += toMicros - from;
-    burden.interrupt(from);
+    limitTracker.interrupt(from);
     if (zerosInGap > 0 && !(intermittent && sparse)) {
-      burden.addZeros(from, Math.min(toMicros - from, zerosInGap * intervalMicros));
+      limitTracker.addZeros(from, Math.min(toMicros - from, zerosInGap * intervalMicros));
     }
     tables
         .row(tables.gaps(), person, column, from)
@@ -375,26 +375,26 @@ final class SignSeries {
     }
     if (lastValueMicros != NONE) {
       // A sign whose rows simply stop is reported as a lapse, but is not counted as a gap.
-      lapses.gap(lastValueMicros + intervalMicros, lastMicros, intervalMicros, false);
-      lapses.lastValue(lastValueMicros, lastValue, Long.MAX_VALUE);
+      dataGaps.gap(lastValueMicros + intervalMicros, lastMicros, intervalMicros, false);
+      dataGaps.lastValue(lastValueMicros, lastValue, Long.MAX_VALUE);
     }
     endStretch(lastMicros);
     if (chart != null) {
       chart.finish();
     }
-    return burden.sign(
+    return limitTracker.sign(
         counter.channel(),
         gaps,
         gapMicros / 1e6,
         trend.perHour(),
         offScale,
-        lapses.finish(lastMicros, detailed),
+        dataGaps.finish(lastMicros, detailed),
         detailed);
   }
 
   /// Returns the zeros that may hide a worse episode than was seen, after [#finish].
   Optional<Report.Zeros> finishZeros() {
-    return burden.finishZeros();
+    return limitTracker.finishZeros();
   }
 
   /// The usual interval, after [#finish]. 0 without two times.

@@ -7,7 +7,7 @@ import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.report.Warning;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.Template;
-import dev.millrace.tables.BadRecording;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -94,24 +94,24 @@ public final class VitalSigns implements Algorithm {
   }
 
   @Override
-  public void add(Moment moment) throws IOException {
-    if (!moment.person().equals(person)) {
-      begin(moment);
+  public void add(Observation observation) throws IOException {
+    if (!observation.person().equals(person)) {
+      begin(observation);
     }
-    stretches += moment.micros() < lastMicros ? 1 : 0;
-    passedMicros += Math.max(0, moment.micros() - lastMicros);
-    lastMicros = moment.micros();
+    stretches += observation.micros() < lastMicros ? 1 : 0;
+    passedMicros += Math.max(0, observation.micros() - lastMicros);
+    lastMicros = observation.micros();
     latestMicros = Math.max(latestMicros, lastMicros);
     moments += wide ? 1 : 0;
     combined.advanceTo(lastMicros);
-    Cells cells = moment.cells();
+    Cells cells = observation.cells();
     for (int i = 0; i < cells.size(); i++) {
       int field = cells.field(i);
       if (!hasRange[field]) {
         texts.add(lastMicros, cells, i);
       }
       if (isSign[field]) {
-        SignSeries own = series(moment.person(), field);
+        SignSeries own = series(observation.person(), field);
         double value = cells.value(i);
         boolean droppedZero = Double.isNaN(value) && cells.number(i) == 0;
         if (!droppedZero || !combined.isInEpisode()) {
@@ -121,21 +121,21 @@ public final class VitalSigns implements Algorithm {
           zeros.add(field, lastMicros, droppedZero ? 0 : value);
         }
         if (!Double.isNaN(value)) {
-          grid.add(moment, field, value);
+          grid.add(observation, field, value);
           if (hasRange[field]) {
-            frozen.add(field, moment.micros(), value);
+            frozen.add(field, observation.micros(), value);
           }
           if (own.lacksChart()) {
             own.drawOn(chart(field));
           }
         }
         cells.countIn(i, own.counter());
-        own.add(moments, moment.micros(), cells, i);
+        own.add(moments, observation.micros(), cells, i);
       }
     }
     zeros.endMoment();
     if (news2 != null) {
-      news2.add(moment);
+      news2.add(observation);
     }
   }
 
@@ -157,7 +157,7 @@ public final class VitalSigns implements Algorithm {
         addColumns(name, rows, from, to);
         from = to;
       } else {
-        add(rows.moment(name, from++));
+        add(rows.observation(name, from++));
       }
     }
   }
@@ -184,10 +184,10 @@ public final class VitalSigns implements Algorithm {
     }
   }
 
-  private void begin(Moment moment) throws IOException {
+  private void begin(Observation observation) throws IOException {
     finish();
-    person = moment.person();
-    firstMicros = moment.micros();
+    person = observation.person();
+    firstMicros = observation.micros();
     lastMicros = firstMicros;
     latestMicros = firstMicros;
     passedMicros = 0;
@@ -198,7 +198,8 @@ public final class VitalSigns implements Algorithm {
     stretches = 1;
     String other =
         spellings.putIfAbsent(
-            moment.person().toLowerCase(Locale.ROOT).replaceAll("[\\s_-]", ""), moment.person());
+            observation.person().toLowerCase(Locale.ROOT).replaceAll("[\\s_-]", ""),
+            observation.person());
     if (other != null) {
       findings.warn(
           "the names %s and %s differ only in case or spacing, and count as two persons"
@@ -251,7 +252,7 @@ public final class VitalSigns implements Algorithm {
     }
     seriesCount += Math.max(1, figures.size());
     if (seriesCount > MAX_SERIES) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           tables.file(),
           "its persons have more than 30,000 channels in all",
           "split it, or check which columns identify a person");

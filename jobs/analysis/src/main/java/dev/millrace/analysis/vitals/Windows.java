@@ -1,8 +1,8 @@
 package dev.millrace.analysis.vitals;
 
 import dev.millrace.analysis.template.Column;
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.CsvWriter;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -32,7 +32,7 @@ final class Windows {
       window = Math.floorDiv(micros, tables.windowMicros());
     }
     if (count == MAX_VALUES) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           tables.file(),
           "a window has more than 524,288 values of " + column.name(),
           "lower algorithm.windowSeconds");

@@ -2,7 +2,7 @@
 /// with `VitalSigns`.
 ///
 /// `VitalSigns` receives the cleaned values ordered by person and time, and passes each to that
-/// sign's `SignSeries`, which finds gaps and feeds `Windows`, `Burden` and `Episodes`.
+/// sign's `SignSeries`, which finds gaps and feeds `Windows`, `SignLimitTracker` and `Episodes`.
 /// `News2Table`, `CombinedSigns` and `ZeroReadings` look at several signs together. Blocks of
 /// `EvenRows` take a faster, column-wise path, which must give the same result as adding the rows
 /// one at a time.

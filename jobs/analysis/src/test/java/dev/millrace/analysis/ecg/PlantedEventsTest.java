@@ -3,7 +3,7 @@ package dev.millrace.analysis.ecg;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.millrace.analysis.cohort.Wording;
+import dev.millrace.analysis.cohort.FindingFormatter;
 import dev.millrace.analysis.sample.SyntheticEcg;
 import dev.millrace.analysis.template.BuiltIn;
 import dev.millrace.analysis.template.Template;
@@ -72,7 +72,7 @@ final class PlantedEventsTest {
             ? found.summary().longestOscillation().orElseThrow().seconds()
             : found.summary().events().orElseThrow().longestPause().orElseThrow().value();
     assertThat(seconds).isCloseTo(length, within(4.0));
-    assertThat(found.assessment().headline()).contains(Wording.duration(seconds));
+    assertThat(found.assessment().headline()).contains(FindingFormatter.duration(seconds));
   }
 
   /// The events last from seconds to the whole recording, which is longer than a block.

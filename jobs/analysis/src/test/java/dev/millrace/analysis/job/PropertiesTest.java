@@ -5,8 +5,8 @@ import static dev.millrace.analysis.job.Result.lines;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.analysis.cohort.FindingFormatter;
 import dev.millrace.analysis.cohort.Summaries;
-import dev.millrace.analysis.cohort.Wording;
 import dev.millrace.analysis.sample.SyntheticEcg;
 import dev.millrace.analysis.template.BuiltIn;
 import dev.millrace.analysis.template.Template;
@@ -226,7 +226,7 @@ final class PropertiesTest {
       Result result = patient.analyse(rows);
       assertThat(rank(result)).isGreaterThanOrEqualTo(LOOK);
       assertThat(result.assessment().headline())
-          .contains(" for " + Wording.duration(patient.length * patient.step) + ";");
+          .contains(" for " + FindingFormatter.duration(patient.length * patient.step) + ";");
       assertThat(result.assessment().findings().getFirst().seconds())
           .contains((double) patient.from * patient.step);
     }

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.sample.SyntheticEcg;
-import dev.millrace.tables.Doubt;
+import dev.millrace.tables.FormatQuestion;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -75,11 +75,11 @@ final class QuestionsTest {
   @ParameterizedTest(name = "{index}")
   @MethodSource("tablesWithAQuestion")
   void everyOfferedAnswerLeadsToFigures(String text) {
-    List<Doubt> doubts = Result.of(text).report().doubts();
+    List<FormatQuestion> questions = Result.of(text).report().doubts();
 
-    assertThat(doubts).hasSize(1);
-    for (Doubt.Choice choice : doubts.getFirst().choices()) {
-      Result result = Result.of(text, doubts.getFirst().id() + "=" + choice.value());
+    assertThat(questions).hasSize(1);
+    for (FormatQuestion.Choice choice : questions.getFirst().choices()) {
+      Result result = Result.of(text, questions.getFirst().id() + "=" + choice.value());
       assertThat(result.report().failure()).as(choice.value()).isEmpty();
       assertThat(result.channel("HR").count())
           .as(choice.value())
@@ -90,10 +90,10 @@ final class QuestionsTest {
   @ParameterizedTest(name = "{index}")
   @MethodSource("tablesOfSeveralPersons")
   void aColumnThatMightTellPersonsApartIsAskedAbout(String text) {
-    Doubt doubt = Result.of(text).report().doubts().getFirst();
+    FormatQuestion question = Result.of(text).report().doubts().getFirst();
 
     assertThat(
-            Result.of(text, doubt.id() + "=" + doubt.choices().getFirst().value())
+            Result.of(text, question.id() + "=" + question.choices().getFirst().value())
                 .report()
                 .persons())
         .map(person ->

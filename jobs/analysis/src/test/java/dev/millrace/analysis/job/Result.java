@@ -9,7 +9,7 @@ import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.template.BuiltIn;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.client.operation.CohortOperations.Assessment;
-import dev.millrace.tables.Doubt;
+import dev.millrace.tables.FormatQuestion;
 import dev.millrace.tables.Source;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -102,6 +102,6 @@ record Result(Report report, Map<String, String> files) {
   }
 
   List<String> doubts() {
-    return report.doubts().stream().map(Doubt::id).toList();
+    return report.doubts().stream().map(FormatQuestion::id).toList();
   }
 }

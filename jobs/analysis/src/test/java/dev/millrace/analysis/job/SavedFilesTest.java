@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.analysis.io.Json;
 import dev.millrace.analysis.layout.Layout;
-import dev.millrace.analysis.layout.Proposal;
+import dev.millrace.analysis.layout.TemplateProposal;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.template.BuiltIn;
 import dev.millrace.analysis.template.Template;
@@ -183,7 +183,8 @@ final class SavedFilesTest {
     Source file = Source.of("in.csv", GERMAN.getBytes(UTF_8));
     Template proposed =
         TemplateJson.parse(
-            Json.indented(Proposal.of(file, BuiltIn.STANDARD, Layout.Depth.COMPLETE).template()));
+            Json.indented(
+                TemplateProposal.of(file, BuiltIn.STANDARD, Layout.Depth.COMPLETE).template()));
     assertThat(proposed.dialect().orElseThrow().decimal()).contains("comma");
     assertAsClean(Result.of(file, proposed));
   }

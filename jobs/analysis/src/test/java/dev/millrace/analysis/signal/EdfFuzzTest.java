@@ -3,8 +3,8 @@ package dev.millrace.analysis.signal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.analysis.io.Output;
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.UnreadableTableException;
 import dev.millrace.testkit.FuzzTarget;
 import java.util.Arrays;
 import java.util.List;
@@ -44,6 +44,6 @@ final class EdfFuzzTest extends FuzzTarget {
 
   @Override
   protected boolean isRefusal(Exception e) {
-    return e instanceof BadRecording;
+    return e instanceof UnreadableTableException;
   }
 }

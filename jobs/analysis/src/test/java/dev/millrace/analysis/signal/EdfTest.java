@@ -10,8 +10,8 @@ import dev.millrace.analysis.chart.ChartView;
 import dev.millrace.analysis.report.EcgSummary;
 import dev.millrace.analysis.sample.Samples;
 import dev.millrace.analysis.template.Column;
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -88,7 +88,7 @@ final class EdfTest {
         bad[at] = (byte) "9-0".charAt(at % 3);
         try {
           assertThat(Analysed.of(Source.of("r.edf", bad)).report().kept()).isPositive();
-        } catch (BadRecording e) {
+        } catch (UnreadableTableException e) {
           assertThat(e).hasMessageStartingWith("r.edf: ");
         }
       }

@@ -1,7 +1,7 @@
 package dev.millrace.analysis.signal;
 
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.UnreadableTableException;
 import dev.millrace.testkit.FuzzTarget;
 import java.util.List;
 
@@ -26,6 +26,6 @@ final class FlacFuzzTest extends FuzzTarget {
 
   @Override
   protected boolean isRefusal(Exception e) {
-    return e instanceof BadRecording;
+    return e instanceof UnreadableTableException;
   }
 }

@@ -2,9 +2,9 @@ package dev.millrace.analysis.signal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.millrace.tables.BadRecording;
-import dev.millrace.tables.OpenDoubts;
+import dev.millrace.tables.AmbiguousFileException;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.UnreadableTableException;
 import dev.millrace.testkit.FuzzTarget;
 import java.io.IOException;
 import java.util.Arrays;
@@ -45,6 +45,6 @@ final class WfdbFuzzTest extends FuzzTarget {
 
   @Override
   protected boolean isRefusal(Exception e) {
-    return e instanceof BadRecording || e instanceof OpenDoubts;
+    return e instanceof UnreadableTableException || e instanceof AmbiguousFileException;
   }
 }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.analysis.io.Recording;
 import dev.millrace.analysis.template.BuiltIn;
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
@@ -73,7 +73,7 @@ final class WfdbTest {
         int kept = (int) result.report().kept();
         assertThat(result.lines("cleaned.csv")).isEqualTo(rows.subList(0, kept + 1));
         assertThat(result.report().warnings().isEmpty()).isEqualTo(kept == 1000);
-      } catch (BadRecording e) {
+      } catch (UnreadableTableException e) {
         assertThat(e).hasMessageStartingWith("r.");
       }
     }
@@ -153,7 +153,7 @@ final class WfdbTest {
   void refusesWhatItCannotRead(String header, String message) {
     assertThatThrownBy(
             () -> Analysed.of(text("r.hea", header.replace('|', '\n')), hex("r.dat", "0100")))
-        .isInstanceOf(BadRecording.class)
+        .isInstanceOf(UnreadableTableException.class)
         .hasMessageContaining(message);
   }
 

@@ -1,6 +1,6 @@
 package dev.millrace.balancer.admission;
 
-import dev.millrace.balancer.admission.JobAdmission.Asked;
+import dev.millrace.balancer.admission.JobAdmission.ValidatedRequest;
 import dev.millrace.balancer.outputs.OutputFolder;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 /// decision 115.
 final class EachInputs {
   private final Catalog catalog;
-  private final Asked asked;
+  private final ValidatedRequest validated;
   private final CompanionRule companions;
   private final List<PrefixInput> prefixes = new ArrayList<>();
   private final Map<String, ObjectRef> byLabel = new LinkedHashMap<>();
@@ -49,11 +49,11 @@ final class EachInputs {
   private final Set<String> localPaths;
 
   /// @throws MillraceException INVALID_ARGUMENT; NO_SUCH_KEY for a companion
-  EachInputs(Catalog catalog, Asked asked) {
+  EachInputs(Catalog catalog, ValidatedRequest validated) {
     this.catalog = catalog;
-    this.asked = asked;
-    this.companions = asked.program().settings().companions();
-    asked.inputs().parts().forEach(this::add);
+    this.validated = validated;
+    this.companions = validated.program().settings().companions();
+    validated.inputs().parts().forEach(this::add);
     Stream<String> main = byLabel.keySet().stream().filter(companions.mainAmong(byLabel.keySet()));
     this.groups =
         (companions.isEmpty()
@@ -110,7 +110,7 @@ final class EachInputs {
     ObjectRef other = byLabel.put(label, input);
     // A repeated job lists a companion once for each input that used it.
     if (other != null && (companions.isEmpty() || !other.equals(input))) {
-      throw writtenTwice(EachNames.output(asked.program(), label));
+      throw writtenTwice(EachNames.output(validated.program(), label));
     }
   }
 
@@ -128,7 +128,7 @@ final class EachInputs {
 
   private Optional<ObjectRef> current(ObjectRef name) {
     return Failures.emptyOn(
-        ErrorCode.NO_SUCH_KEY, () -> asked.found().noted(JobSources.input(catalog, name)));
+        ErrorCode.NO_SUCH_KEY, () -> validated.found().remember(JobSources.input(catalog, name)));
   }
 
   /// Returns the input groups in order, keyed by their output paths.
@@ -138,9 +138,10 @@ final class EachInputs {
   Map<String, InputGroup> byOutput(boolean folders) {
     Map<String, InputGroup> byOutput = new LinkedHashMap<>();
     for (InputGroup group : groups) {
-      String output = EachNames.output(asked.program(), group.label());
-      ObjectKey place = FileNames.key(asked.key(), output);
-      if (has(asked.bucket(), place) || selects(asked.bucket(), place + (folders ? "/" : ""))) {
+      String output = EachNames.output(validated.program(), group.label());
+      ObjectKey place = FileNames.key(validated.key(), output);
+      if (has(validated.bucket(), place)
+          || selects(validated.bucket(), place + (folders ? "/" : ""))) {
         throw invalid(
             output,
             "this job would also read the output as an input: choose an output outside the inputs");

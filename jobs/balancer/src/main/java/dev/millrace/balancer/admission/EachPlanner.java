@@ -1,6 +1,6 @@
 package dev.millrace.balancer.admission;
 
-import dev.millrace.balancer.admission.JobAdmission.Asked;
+import dev.millrace.balancer.admission.JobAdmission.ValidatedRequest;
 import dev.millrace.balancer.outputs.OutputFolder;
 import dev.millrace.balancer.outputs.OutputSet;
 import dev.millrace.base.MillraceException;
@@ -49,28 +49,31 @@ public final class EachPlanner {
 
   /// The work needed for a request.
   ///
-  /// @param asked the job for the inputs that must be computed
+  /// @param validated the job for the inputs that must be computed
   /// @param reuse the reuse mode of that job
   /// @param pruned the files to delete first
   /// @param notes messages for the user
   public record Plan(
-      Asked asked, JobRequest.Reuse reuse, List<ObjectRef> pruned, List<String> notes) {}
+      ValidatedRequest validated,
+      JobRequest.Reuse reuse,
+      List<ObjectRef> pruned,
+      List<String> notes) {}
 
   /// Finds the outputs that have to be computed, and those whose inputs are gone.
   ///
   /// @throws MillraceException INVALID_ARGUMENT, INVALID_KEY, NO_SUCH_KEY; TOO_LARGE when the
   ///   inputs to compute are too many for one job
-  public Plan plan(Asked asked, JobRequest request) {
-    EachInputs inputs = new EachInputs(catalog, asked);
-    boolean folders = writesFolders(asked.program());
+  public Plan plan(ValidatedRequest validated, JobRequest request) {
+    EachInputs inputs = new EachInputs(catalog, validated);
+    boolean folders = writesFolders(validated.program());
     Map<String, InputGroup> wanted = inputs.byOutput(folders);
     List<KeySelection> localFolders = request.orphans().localFolders();
-    var folder = new OutputFolder(catalog, asked.bucket(), asked.key(), asked.owner());
+    var folder = new OutputFolder(catalog, validated.bucket(), validated.key(), validated.owner());
     OutputFolder.Contents stored =
         folder.read(
             wanted.keySet(),
             !request.prefixes().isEmpty() || !localFolders.isEmpty(),
-            key -> inputs.has(asked.bucket(), key));
+            key -> inputs.has(validated.bucket(), key));
     List<OutputSet> orphans =
         stored.sets().stream()
             .filter(set ->
@@ -80,48 +83,49 @@ public final class EachPlanner {
     List<ObjectRef> pruned =
         prune ? orphans.stream().flatMap(set -> set.files().stream()).toList() : List.of();
     Set<String> unmatched = inputs.unmatched();
-    requirePrefixes(asked, orphans);
+    requirePrefixes(validated, orphans);
     if (wanted.isEmpty() && !unmatched.isEmpty() && pruned.isEmpty()) {
       throw noMatch(unmatched);
     }
 
     boolean mayReuse = request.reuse() == JobRequest.Reuse.ALLOWED;
-    Set<String> upToDate = mayReuse ? upToDate(asked, wanted, folder, stored.sets()) : Set.of();
+    Set<String> upToDate = mayReuse ? upToDate(validated, wanted, folder, stored.sets()) : Set.of();
     List<String> notes =
         notes(upToDate.size(), unmatched, folders ? stored.foreignFiles() : List.of());
     if (!folders) {
       clashNote(stored, wanted.keySet()).ifPresent(notes::add);
     }
     wanted.keySet().removeAll(upToDate);
-    replacementNote(asked, wanted, stored.sets()).ifPresent(notes::add);
+    replacementNote(validated, wanted, stored.sets()).ifPresent(notes::add);
     // Reusing a recorded result would only add its files to the existing ones, not replace them.
     boolean replacesSets =
         stored.sets().stream()
             .anyMatch(set -> wanted.containsKey(set.path()) && (folders || set.isFolder()));
     earlierNote(stored.sets(), upToDate).ifPresent(notes::add);
     // For a local folder, the command line reports the orphaned local files itself.
-    if (!orphans.isEmpty() && !asked.bucket().equals(BucketName.INPUTS)) {
+    if (!orphans.isEmpty() && !validated.bucket().equals(BucketName.INPUTS)) {
       notes.add(
           EachNames.orphanNote(orphans.stream().map(OutputSet::path).distinct().toList(), prune));
     }
     return new Plan(
-        jobFor(asked, inputs, wanted.values()),
+        jobFor(validated, inputs, wanted.values()),
         mayReuse && replacesSets ? JobRequest.Reuse.FRESH : request.reuse(),
         pruned,
         notes);
   }
 
-  private static Asked jobFor(Asked asked, EachInputs inputs, Collection<InputGroup> groups) {
+  private static ValidatedRequest jobFor(
+      ValidatedRequest validated, EachInputs inputs, Collection<InputGroup> groups) {
     List<ObjectRef> refs = groups.stream().flatMap(group -> group.versions().stream()).toList();
     List<String> labels = groups.stream().flatMap(inputs::labels).toList();
-    JobAdmission.checkSize(asked, refs, labels);
-    return asked.with(new InputParts(List.of(new InputParts.Exact(refs, labels))));
+    JobAdmission.checkSize(validated, refs, labels);
+    return validated.with(new InputParts(List.of(new InputParts.Exact(refs, labels))));
   }
 
   /// Rejects a prefix that matches no files as a probable typo, unless the outputs of its last
   /// files are being pruned.
-  private static void requirePrefixes(Asked asked, List<OutputSet> pruned) {
-    for (InputParts.Part part : asked.inputs().parts()) {
+  private static void requirePrefixes(ValidatedRequest validated, List<OutputSet> pruned) {
+    for (InputParts.Part part : validated.inputs().parts()) {
       if (part instanceof InputParts.Prefixed(PrefixInput prefix, _, List<ObjectRef> refs)
           && refs.isEmpty()
           && pruned.stream()
@@ -177,14 +181,14 @@ public final class EachPlanner {
   /// Returns a note listing the output folders to be replaced whose files came from another program
   /// or input file.
   private static Optional<String> replacementNote(
-      Asked asked, Map<String, InputGroup> wanted, List<OutputSet> sets) {
+      ValidatedRequest validated, Map<String, InputGroup> wanted, List<OutputSet> sets) {
     Set<String> replaced = new HashSet<>();
     for (OutputSet set : sets) {
       InputGroup next = wanted.get(set.path());
       if (next != null
           && set.isFolder()
           && !(sameName(set.source().main(), next.main())
-              && set.writer().spec().program().equals(asked.program()))) {
+              && set.writer().spec().program().equals(validated.program()))) {
         replaced.add(set.path());
       }
     }
@@ -218,7 +222,10 @@ public final class EachPlanner {
   }
 
   private Set<String> upToDate(
-      Asked asked, Map<String, InputGroup> wanted, OutputFolder folder, List<OutputSet> sets) {
+      ValidatedRequest validated,
+      Map<String, InputGroup> wanted,
+      OutputFolder folder,
+      List<OutputSet> sets) {
     Map<JobId, Boolean> alike = new HashMap<>();
     LostChunks losses = knownLosses.get();
     boolean anyLost = losses.possible();
@@ -228,8 +235,8 @@ public final class EachPlanner {
             .map(List::getFirst)
             .filter(set ->
                 wanted.containsKey(set.path()) && set.source().isSame(wanted.get(set.path())))
-            .filter(
-                set -> alike.computeIfAbsent(set.writer().id(), _ -> isLike(set.writer(), asked)))
+            .filter(set ->
+                alike.computeIfAbsent(set.writer().id(), _ -> isLike(set.writer(), validated)))
             .filter(set ->
                 !anyLost || set.files().stream().noneMatch(file -> losses.affect(file, catalog)))
             .toList();
@@ -238,11 +245,11 @@ public final class EachPlanner {
 
   /// Whether an earlier job ran an equivalent program, and its outputs may be reused. Only jobs
   /// that were accepted with a result key qualify.
-  private boolean isLike(JobInfo job, Asked asked) {
+  private boolean isLike(JobInfo job, ValidatedRequest validated) {
     return job.provenance()
             .filter(from -> from.result().isPresent())
             .map(from -> ResultKey.kin(job.spec().program(), from.program(), false))
-            .equals(Optional.of(ResultKey.kin(asked.program(), asked.digest(), false)))
-        && new ReuseCheck(catalog).allows(job.id(), asked.program(), asked.options());
+            .equals(Optional.of(ResultKey.kin(validated.program(), validated.digest(), false)))
+        && new ReuseCheck(catalog).allows(job.id(), validated.program(), validated.options());
   }
 }

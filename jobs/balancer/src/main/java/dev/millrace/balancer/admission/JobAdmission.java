@@ -98,19 +98,19 @@ public final class JobAdmission {
   /// @param found the storage descriptions of the other inputs
   /// @param digest the program's digest
   /// @param notLimited the resources that a worker can't limit for this job
-  public record Asked(
+  public record ValidatedRequest(
       Program program,
       Call call,
       Sha256 digest,
       List<String> notLimited,
       InputParts inputs,
-      FoundInputs found,
+      InputVersionCache found,
       BucketName bucket,
       ObjectKey key,
       JobOptions options,
       Optional<JobOwner> owner) {
-    Asked with(InputParts others) {
-      return new Asked(
+    ValidatedRequest with(InputParts others) {
+      return new ValidatedRequest(
           program, call, digest, notLimited, others, found, bucket, key, options, owner);
     }
 
@@ -125,7 +125,7 @@ public final class JobAdmission {
     }
   }
 
-  public Asked ask(JobId id, JobRequest given) {
+  public ValidatedRequest validate(JobId id, JobRequest given) {
     var steps = new StepAdmission(catalog, programs, inCluster);
     JobRequest request =
         given
@@ -134,8 +134,8 @@ public final class JobAdmission {
             .step()
             .map(step -> steps.complete(id, given, step))
             .orElse(given);
-    FoundInputs found = new FoundInputs();
-    Program program = WithVersions.fix(request.program(), catalog, found);
+    InputVersionCache found = new InputVersionCache();
+    Program program = DependencyVersions.fix(request.program(), catalog, found);
     ProgramText.check(program);
     EachInputs.checkOptions(request);
     checkCallGroup(request);
@@ -167,7 +167,7 @@ public final class JobAdmission {
       }
       catalog.query(new CatalogQuery.GetBucket(bucket));
     }
-    return new Asked(
+    return new ValidatedRequest(
         program,
         call,
         prepared.digest(),
@@ -211,7 +211,7 @@ public final class JobAdmission {
     }
   }
 
-  private InputParts parts(JobRequest request, Call call, FoundInputs found) {
+  private InputParts parts(JobRequest request, Call call, InputVersionCache found) {
     List<InputParts.Part> parts = new ArrayList<>();
     int from = 0;
     for (PrefixInput prefix : request.prefixes()) {
@@ -223,7 +223,8 @@ public final class JobAdmission {
     return new InputParts(parts);
   }
 
-  private List<InputParts.Part> exact(JobRequest request, int from, int to, FoundInputs found) {
+  private List<InputParts.Part> exact(
+      JobRequest request, int from, int to, InputVersionCache found) {
     if (from == to) {
       return List.of();
     }
@@ -235,18 +236,20 @@ public final class JobAdmission {
     return List.of(new InputParts.Exact(refs, request.labels().subList(from, to)));
   }
 
-  public Admitted admit(Asked asked) {
+  public Admitted admit(ValidatedRequest validated) {
     JobSpec spec =
         new JobSpec(
-            asked.program(),
-            asked.inputs().refs(),
-            asked.call().archives() ? ArchiveLabels.of(asked.inputs()) : asked.inputs().labels(),
-            asked.bucket(),
-            asked.key(),
-            asked.options(),
-            asked.owner());
-    checkSize(asked, spec.inputs(), spec.labels());
-    Admitted admitted = admitted(spec, asked.call(), asked.digest(), asked.found());
+            validated.program(),
+            validated.inputs().refs(),
+            validated.call().archives()
+                ? ArchiveLabels.of(validated.inputs())
+                : validated.inputs().labels(),
+            validated.bucket(),
+            validated.key(),
+            validated.options(),
+            validated.owner());
+    checkSize(validated, spec.inputs(), spec.labels());
+    Admitted admitted = admitted(spec, validated.call(), validated.digest(), validated.found());
     admitted
         .imageArchitecture()
         .ifPresent(image -> programs.requireImageWorker(image, spec.options()));
@@ -271,7 +274,7 @@ public final class JobAdmission {
           "job %s: '%s' has changed since the job started: run the job again"
               .formatted(job.id(), Text.printable(spec.program().displayName())));
     }
-    return admitted(spec, prepared.call(), digest, new FoundInputs());
+    return admitted(spec, prepared.call(), digest, new InputVersionCache());
   }
 
   /// The bytes of all inputs that can still be found.
@@ -283,7 +286,7 @@ public final class JobAdmission {
     return sizeBytes;
   }
 
-  private Admitted admitted(JobSpec spec, Call call, Sha256 digest, FoundInputs found) {
+  private Admitted admitted(JobSpec spec, Call call, Sha256 digest, InputVersionCache found) {
     InputContents contents =
         new InputContents(
             lookUp(spec.inputs(), input -> found.of(input).orElseGet(() -> find(input).stored())));
@@ -377,9 +380,9 @@ public final class JobAdmission {
   }
 
   /// Refuses inputs that are too many for one job.
-  static void checkSize(Asked asked, List<ObjectRef> inputs, List<String> labels) {
-    checkMost(inputs.size(), asked.program(), asked.call());
-    checkInputs(inputs, labels, asked.program());
+  static void checkSize(ValidatedRequest validated, List<ObjectRef> inputs, List<String> labels) {
+    checkMost(inputs.size(), validated.program(), validated.call());
+    checkInputs(inputs, labels, validated.program());
   }
 
   private static void checkMost(int inputs, Program program, Call call) {

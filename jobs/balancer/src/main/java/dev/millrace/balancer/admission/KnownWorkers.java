@@ -37,23 +37,23 @@ final class KnownWorkers implements Workers.Listener {
       test -> Thread.ofVirtual().name("millrace-sandbox-test").start(test);
 
   /// A sandbox that has passed its self-test.
-  record Tested(SandboxLevel level, List<String> notLimited) {}
+  record TestedSandbox(SandboxLevel level, List<String> notLimited) {}
 
   /// A worker with its last offer.
-  record Known(Worker worker, WorkerOffer offer) {
+  record KnownWorker(Worker worker, WorkerOffer offer) {
     NodeId node() {
       return offer.node();
     }
   }
 
   @GuardedBy("this")
-  private final Map<NodeId, Known> workers = new TreeMap<>();
+  private final Map<NodeId, KnownWorker> workers = new TreeMap<>();
 
   @GuardedBy("this")
   private final Set<NodeId> suspects = new HashSet<>();
 
   @GuardedBy("this")
-  private final Map<NodeId, CompletableFuture<Tested>> tests = new HashMap<>();
+  private final Map<NodeId, CompletableFuture<TestedSandbox>> tests = new HashMap<>();
 
   @GuardedBy("this")
   private boolean commandsRun;
@@ -62,12 +62,12 @@ final class KnownWorkers implements Workers.Listener {
   public void offered(Worker worker) {
     WorkerOffer offer = worker.offer();
     if (offer.volunteer().isEmpty()) {
-      add(new Known(worker, offer));
+      add(new KnownWorker(worker, offer));
     }
   }
 
-  private synchronized void add(Known known) {
-    Known before = workers.put(known.node(), known);
+  private synchronized void add(KnownWorker known) {
+    KnownWorker before = workers.put(known.node(), known);
     if (before != null && before.offer().equipment().sandboxLevel().isPresent()) {
       tests.remove(known.node()); // The worker may have restarted at another level.
     }
@@ -93,22 +93,22 @@ final class KnownWorkers implements Workers.Listener {
   }
 
   /// The workers that take new tasks, by their ids. Suspect ones come last.
-  synchronized List<Known> all() {
+  synchronized List<KnownWorker> all() {
     Set<NodeId> silent = Set.copyOf(suspects);
     return workers.values().stream()
-        .filter(known -> known.offer().places() > 0)
+        .filter(known -> known.offer().maxStartedTasks() > 0)
         .sorted(Comparator.comparing(known -> silent.contains(known.node())))
         .toList();
   }
 
   /// The usable sandboxes. The result of a test may arrive before the offer that reports it.
-  synchronized List<Tested> sandboxes() {
-    List<Tested> found = new ArrayList<>();
-    for (Known known : all()) {
+  synchronized List<TestedSandbox> sandboxes() {
+    List<TestedSandbox> found = new ArrayList<>();
+    for (KnownWorker known : all()) {
       Equipment equipment = known.offer().equipment();
-      CompletableFuture<Tested> test = tests.get(known.node());
+      CompletableFuture<TestedSandbox> test = tests.get(known.node());
       if (equipment.sandboxLevel().isPresent()) {
-        found.add(new Tested(equipment.sandboxLevel().get(), equipment.notLimited()));
+        found.add(new TestedSandbox(equipment.sandboxLevel().get(), equipment.notLimited()));
       } else if (test != null && test.state() == Future.State.SUCCESS) {
         found.add(test.resultNow());
       }
@@ -120,10 +120,10 @@ final class KnownWorkers implements Workers.Listener {
   ///
   /// @return the tests in the order of [#all]. A test can fail with SANDBOX_INCOMPLETE, or because
   ///   its node is unreachable
-  synchronized Map<NodeId, CompletableFuture<Tested>> testSandboxes() {
+  synchronized Map<NodeId, CompletableFuture<TestedSandbox>> testSandboxes() {
     commandsRun = true;
-    Map<NodeId, CompletableFuture<Tested>> started = new LinkedHashMap<>();
-    for (Known known : all()) {
+    Map<NodeId, CompletableFuture<TestedSandbox>> started = new LinkedHashMap<>();
+    for (KnownWorker known : all()) {
       if (!known.offer().foreign() && known.offer().equipment().sandboxLevel().isEmpty()) {
         started.put(known.node(), test(known));
       }
@@ -132,7 +132,7 @@ final class KnownWorkers implements Workers.Listener {
   }
 
   @GuardedBy("this")
-  private CompletableFuture<Tested> test(Known known) {
+  private CompletableFuture<TestedSandbox> test(KnownWorker known) {
     return tests.compute(
         known.node(),
         (_, last) ->
@@ -144,10 +144,10 @@ final class KnownWorkers implements Workers.Listener {
 
   /// Finds the strongest level, from `level` down, at which a worker accepts a command. A worker of
   /// release 0.5 ignores the level, so only the full level can be detected for it.
-  private static Tested probe(Worker worker, SandboxLevel level) {
+  private static TestedSandbox probe(Worker worker, SandboxLevel level) {
     JobOptions options = JobOptions.USUAL.withSandbox(Optional.of(new JobSandbox(level, true)));
     try {
-      return new Tested(level, worker.describe(ANY_COMMAND, options).notLimited());
+      return new TestedSandbox(level, worker.describe(ANY_COMMAND, options).notLimited());
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.SANDBOX_INCOMPLETE) {
         throw e;

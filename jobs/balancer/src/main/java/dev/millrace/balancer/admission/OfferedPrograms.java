@@ -1,16 +1,16 @@
 package dev.millrace.balancer.admission;
 
-import dev.millrace.balancer.admission.KnownWorkers.Known;
+import dev.millrace.balancer.admission.KnownWorkers.KnownWorker;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.SandboxLevel;
 import dev.millrace.base.Text;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobOptions;
-import dev.millrace.model.Missing;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.Program;
-import dev.millrace.model.ProgramShape;
+import dev.millrace.model.ProgramTraits;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.TaskLimits;
 import dev.millrace.model.cluster.Equipment;
@@ -121,9 +121,10 @@ public final class OfferedPrograms implements AutoCloseable {
   }
 
   private Prepared described(Program.Instruction program, JobOptions options, String digest) {
-    ProgramShape shape = ask(program.name(), digest, worker -> worker.describe(program, options));
-    Call call = DescribedCall.of(shape).orElseThrow(() -> versions(program.name()).notOfBalancer());
-    return new Prepared(call, shape.digest(), List.of());
+    ProgramTraits traits = ask(program.name(), digest, worker -> worker.describe(program, options));
+    Call call =
+        RemoteProgramCall.of(traits).orElseThrow(() -> versions(program.name()).notOfBalancer());
+    return new Prepared(call, traits.digest(), List.of());
   }
 
   /// The memory and cores that each of the store's own workers has for commands.
@@ -227,7 +228,8 @@ public final class OfferedPrograms implements AutoCloseable {
   }
 
   private SortedSet<SandboxLevel> knownLevels() {
-    return new TreeSet<>(known.sandboxes().stream().map(KnownWorkers.Tested::level).toList());
+    return new TreeSet<>(
+        known.sandboxes().stream().map(KnownWorkers.TestedSandbox::level).toList());
   }
 
   /// What each worker offers to commands. A worker that reserves nothing counts by its slots.
@@ -285,7 +287,7 @@ public final class OfferedPrograms implements AutoCloseable {
     ProgramVersions versions = versions(name);
     if (versions.digests().isEmpty()) {
       List<NodeId> nodes = offers().stream().map(WorkerOffer::node).toList();
-      throw Missing.program(
+      throw NotFoundErrors.program(
           name,
           nodes.isEmpty() ? " (no worker is running)" : " on " + ProgramVersions.nodes(nodes),
           names());
@@ -295,7 +297,7 @@ public final class OfferedPrograms implements AutoCloseable {
 
   /// Asks each worker that has this version of the instruction in turn, until one responds.
   private <T> T ask(String name, String digest, Function<Worker, T> question) {
-    for (Known one : known.all()) {
+    for (KnownWorker one : known.all()) {
       if (digest.equals(one.offer().equipment().programs().get(name))) {
         try {
           return question.apply(one.worker());
@@ -329,7 +331,7 @@ public final class OfferedPrograms implements AutoCloseable {
   }
 
   private List<WorkerOffer> offers() {
-    return known.all().stream().map(Known::offer).toList();
+    return known.all().stream().map(KnownWorker::offer).toList();
   }
 
   @Override

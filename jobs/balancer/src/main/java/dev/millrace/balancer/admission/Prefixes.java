@@ -8,7 +8,7 @@ import dev.millrace.model.KeySelection;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
@@ -33,7 +33,7 @@ final class Prefixes {
   /// @param folders whether folder markers count as inputs
   /// @throws MillraceException NO_SUCH_BUCKET; NO_SUCH_KEY if nothing matches; INVALID_ARGUMENT if
   ///   too many objects match
-  Prefixed list(PrefixInput prefix, boolean folders, boolean mayBeEmpty, FoundInputs found) {
+  Prefixed list(PrefixInput prefix, boolean folders, boolean mayBeEmpty, InputVersionCache found) {
     List<ObjectRef> refs = refs(prefix, folders, found);
     if (refs.isEmpty() && !mayBeEmpty) {
       throw nothing(prefix);
@@ -45,7 +45,7 @@ final class Prefixes {
         refs);
   }
 
-  private List<ObjectRef> refs(PrefixInput prefix, boolean folders, FoundInputs found) {
+  private List<ObjectRef> refs(PrefixInput prefix, boolean folders, InputVersionCache found) {
     List<ObjectRef> refs = new ArrayList<>();
     Optional<ListRequest> next = Optional.of(ListRequest.all(prefix.bucket(), prefix.prefix()));
     while (next.isPresent()) {
@@ -56,7 +56,7 @@ final class Prefixes {
           continue;
         }
         if (folders || !listed.folderMarker()) {
-          refs.add(found.noted(listed.in(prefix.bucket()), listed.file()));
+          refs.add(found.remember(listed.in(prefix.bucket()), listed.file()));
         }
       }
       if (refs.size() > mostInputs) {
@@ -72,8 +72,8 @@ final class Prefixes {
   /// Returns the error for a prefix that matches nothing.
   static MillraceException nothing(PrefixInput prefix) {
     return prefix.only().isPresent()
-        ? Missing.selected(name(prefix), prefix.bucket())
-        : Missing.prefix(name(prefix), prefix.bucket());
+        ? NotFoundErrors.selected(name(prefix), prefix.bucket())
+        : NotFoundErrors.prefix(name(prefix), prefix.bucket());
   }
 
   private static String name(PrefixInput prefix) {

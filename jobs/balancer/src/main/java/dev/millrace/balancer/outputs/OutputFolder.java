@@ -17,7 +17,7 @@ import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
-import dev.millrace.model.OutputMark;
+import dev.millrace.model.OutputSourceMetadata;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogCommand.PublishedFile;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -145,8 +145,8 @@ public record OutputFolder(
 
   private Optional<OutputSet> ifWhole(OutputSet set) {
     return version(set.files().getFirst())
-        .flatMap(file -> OutputMark.in(file.stored().metadata()))
-        .filter(mark -> mark.files() == set.files().size())
+        .flatMap(file -> OutputSourceMetadata.in(file.stored().metadata()))
+        .filter(sourceMetadata -> sourceMetadata.files() == set.files().size())
         .map(_ -> set);
   }
 

@@ -12,7 +12,7 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
-import dev.millrace.model.OutputMark;
+import dev.millrace.model.OutputSourceMetadata;
 import dev.millrace.model.Overwrite;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.VersionId;
@@ -178,8 +178,8 @@ public final class OutputPublisher {
     return changes.values();
   }
 
-  /// Returns the files of each finished input, tagged with an `OutputMark` and keyed by output
-  /// path.
+  /// Returns the files of each finished input, tagged with an `OutputSourceMetadata` and keyed by
+  /// output path.
   private static Map<String, Change> additions(
       JobSpec spec, Predicate<String> finished, List<PublishedFile> files) {
     Map<String, InputGroup> groups = InputGroup.byOutput(spec);
@@ -191,11 +191,12 @@ public final class OutputPublisher {
     for (Map.Entry<String, InputGroup> group : groups.entrySet()) {
       if (finished.test(group.getValue().label())) {
         List<PublishedFile> set = written.getOrDefault(group.getKey(), List.of());
-        OutputMark mark = new OutputMark(input, set.size());
+        OutputSourceMetadata sourceMetadata = new OutputSourceMetadata(input, set.size());
         List<PublishedFile> marked =
             set.stream()
                 .map(file ->
-                    new PublishedFile(file.key(), file.versionId(), mark.applyTo(file.stored())))
+                    new PublishedFile(
+                        file.key(), file.versionId(), sourceMetadata.applyTo(file.stored())))
                 .toList();
         changes.put(group.getKey(), new Change(group.getKey(), marked, new ArrayList<>()));
       }

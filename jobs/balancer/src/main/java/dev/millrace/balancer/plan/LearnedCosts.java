@@ -91,13 +91,13 @@ public final class LearnedCosts {
   }
 
   /// Returns the expected speed of a large piece, or empty for an unknown program.
-  public Optional<Estimate.Pace> pace(String program) {
+  public Optional<RemainingTimeEstimator.Pace> pace(String program) {
     return byProgram
         .get(program)
         .map(samples -> {
           Cost cost = samples.cost();
           double nanos = cost.startNanos() + PieceCutter.MAX_BYTES * cost.nanosPerByte();
-          return new Estimate.Pace(PieceCutter.MAX_BYTES, (long) nanos);
+          return new RemainingTimeEstimator.Pace(PieceCutter.MAX_BYTES, (long) nanos);
         });
   }
 

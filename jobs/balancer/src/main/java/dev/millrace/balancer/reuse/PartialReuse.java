@@ -15,7 +15,7 @@ import dev.millrace.model.Sha256;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.catalog.CatalogCommand.TakeOver;
 import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.model.catalog.CatalogQuery.Kin;
+import dev.millrace.model.catalog.CatalogQuery.ReusableJob;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
 import dev.millrace.program.Combine;
@@ -46,17 +46,18 @@ public final class PartialReuse {
   ///
   /// @param cut cuts some inputs into pieces, as if they were the job's only inputs
   public Optional<Found> find(Admitted job, Function<InputLayout, List<Piece>> cut) {
-    if (job.call().moved(Bytes.EMPTY, 0).isEmpty()) {
+    if (job.call().stateForShiftedInputs(Bytes.EMPTY, 0).isEmpty()) {
       return Optional.empty();
     }
     Sha256 kin = job.kin();
     Optional<Found> best = Optional.empty();
     long most = 0;
-    List<Kin> kindred =
-        Page.<Kin>stream(
-                last -> catalog.query(new CatalogQuery.FindKin(kin, last.map(it -> it.job().id()))))
+    List<ReusableJob> candidates =
+        Page.<ReusableJob>stream(last ->
+                catalog.query(
+                    new CatalogQuery.FindReusableJobs(kin, last.map(it -> it.job().id()))))
             .toList();
-    for (Kin earlier : kindred) {
+    for (ReusableJob earlier : candidates) {
       Optional<JobSpec> spec = spec(earlier.job().id());
       if (spec.isEmpty()) {
         continue; // it was removed since
@@ -81,7 +82,7 @@ public final class PartialReuse {
     return best;
   }
 
-  private boolean hasAllCopies(Admitted job, Kin earlier) {
+  private boolean hasAllCopies(Admitted job, ReusableJob earlier) {
     Bucket target = catalog.query(new CatalogQuery.GetBucket(job.spec().outputBucket()));
     return store.hasAllCopies(earlier.answer().stored().content(), target.policy());
   }
@@ -94,7 +95,7 @@ public final class PartialReuse {
 
   /// Returns the extents that the earlier job's pieces wrote. The pieces of an aggregating job
   /// write none.
-  private static Manifest pieces(Admitted job, Kin earlier) {
+  private static Manifest pieces(Admitted job, ReusableJob earlier) {
     return switch (job.call().combine()) {
       case Combine.Aggregate _ -> Manifest.EMPTY;
       case Combine.ConcatenateInOrder _, Combine.Stages _ ->
@@ -106,7 +107,7 @@ public final class PartialReuse {
     };
   }
 
-  private static Found found(Admitted job, Kin earlier, ReusedParts taken) {
+  private static Found found(Admitted job, ReusableJob earlier, ReusedParts taken) {
     Optional<WrappedKey> key =
         switch (job.call().combine()) {
           case Combine.Aggregate _ -> Optional.empty();

@@ -77,7 +77,7 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
   /// @param results the results of all pieces of the job's input
   public static Optional<AnswerParts> parts(
       Sha256 kin, Call call, InputLayout layout, List<TaskResult> results) {
-    if (layout.totalBytes() == 0 || call.moved(Bytes.EMPTY, 0).isEmpty()) {
+    if (layout.totalBytes() == 0 || call.stateForShiftedInputs(Bytes.EMPTY, 0).isEmpty()) {
       return Optional.empty();
     }
     List<AnswerParts.Group> groups = new ArrayList<>();
@@ -108,14 +108,14 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
 
   /// Works out what a job can reuse from an earlier job with the same program and arguments.
   ///
-  /// @param before the earlier job. `answer` holds the extents of its result
+  /// @param before the earlier job. `jobResult` holds the extents of its result
   /// @param now the new job
   /// @param layout the layout of the new job's inputs
   /// @param cut cuts some inputs into pieces, as if they were the job's only inputs
   static ReusedParts plan(
       AnswerParts parts,
       JobSpec before,
-      Manifest answer,
+      Manifest jobResult,
       JobSpec now,
       InputLayout layout,
       Call call,
@@ -135,7 +135,7 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
       }
       addGap(rest, results.size(), layout, at, input, cut);
       int task = results.size() + rest.size();
-      for (TaskResult result : move(group.get(), answer, task, input, layout, call)) {
+      for (TaskResult result : move(group.get(), jobResult, task, input, layout, call)) {
         results.add(result);
         inputBytes += result.inputBytes();
       }
@@ -172,7 +172,8 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
     int firstExtent = 0;
     for (AnswerParts.Group group : parts.groups()) {
       boolean movable =
-          group.pieces().stream().allMatch(piece -> call.moved(piece.state(), 0).isPresent());
+          group.pieces().stream()
+              .allMatch(piece -> call.stateForShiftedInputs(piece.state(), 0).isPresent());
       if (movable && group.inputBytes() > 0) {
         byFirst
             .computeIfAbsent(old.get(firstInput), _ -> new ArrayList<>())
@@ -200,7 +201,7 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
           && tokens
               .subList(input, input + inputs)
               .equals(old.subList(group.firstInput(), group.firstInput() + inputs))
-          && alone(layout, input, input + inputs)) {
+          && isIndependent(layout, input, input + inputs)) {
         best = Optional.of(group);
       }
     }
@@ -209,7 +210,7 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
 
   /// Whether a range of inputs is independent of its neighbours: no adjacent empty input belongs to
   /// its pieces, and none of its empty inputs belongs to an adjacent piece.
-  private static boolean alone(InputLayout layout, int from, int to) {
+  private static boolean isIndependent(InputLayout layout, int from, int to) {
     boolean afterEmpty = from > 0 && layout.sizeBytes(from - 1) == 0;
     boolean endsEmpty = layout.sizeBytes(to - 1) == 0;
     boolean onlyEmptyAfter = to < layout.inputs() && layout.start(to) == layout.totalBytes();
@@ -228,12 +229,12 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
 
   /// Converts a group's results into results of the new job's tasks.
   private static List<TaskResult> move(
-      Group group, Manifest answer, int firstTask, int input, InputLayout layout, Call call) {
+      Group group, Manifest result, int firstTask, int input, InputLayout layout, Call call) {
     List<TaskResult> moved = new ArrayList<>();
     long offset = layout.start(input);
     int extent = group.firstExtent();
     for (AnswerParts.Piece piece : group.parts().pieces()) {
-      List<Extent> extents = answer.extents().subList(extent, extent + piece.extents());
+      List<Extent> extents = result.extents().subList(extent, extent + piece.extents());
       moved.add(
           new TaskResult(
               new TaskId(0, firstTask + moved.size()),
@@ -241,7 +242,7 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
               piece.inputBytes(),
               new Manifest(extents, Optional.empty(), OptionalLong.empty()),
               piece.counters(),
-              call.moved(piece.state(), input - group.firstInput()).orElseThrow(),
+              call.stateForShiftedInputs(piece.state(), input - group.firstInput()).orElseThrow(),
               piece.node(),
               0,
               0,

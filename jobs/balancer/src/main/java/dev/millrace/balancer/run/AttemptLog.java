@@ -41,8 +41,8 @@ public final class AttemptLog {
   static final int MAX_ATTEMPTS = 4000;
   static final int DETAIL_CHARS = 200;
 
-  /// Each balancer may [announce][#announce] this many of its first attempts, however brief they
-  /// are.
+  /// Each balancer may [announce][#requestImmediateSave] this many of its first attempts, however
+  /// brief they are.
   private static final int FIRST_ATTEMPTS = 256;
 
   /// How long a change waits to be saved along with another command, before it gets its own.
@@ -150,7 +150,7 @@ public final class AttemptLog {
   ///
   /// @param brief whether the attempt takes less time than saving it would
   /// @return false if the attempt isn't worth saving, or the log is full
-  public boolean announce(AttemptId id, boolean brief) {
+  public boolean requestImmediateSave(AttemptId id, boolean brief) {
     TaskAttempt attempt = Objects.requireNonNull(running.get(id));
     int index = attempt.index();
     boolean worth =

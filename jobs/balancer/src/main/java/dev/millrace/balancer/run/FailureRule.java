@@ -1,7 +1,7 @@
 package dev.millrace.balancer.run;
 
-import dev.millrace.balancer.admission.DescribedCall;
 import dev.millrace.balancer.admission.JobAdmission;
+import dev.millrace.balancer.admission.RemoteProgramCall;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.model.FailureKind;
 import java.util.OptionalLong;
@@ -71,7 +71,7 @@ public record FailureRule(boolean clustered, int deaths, boolean once) {
           ErrorCode.CANCELLED);
 
   public static FailureRule inCluster(JobAdmission.Admitted job) {
-    return job.call() instanceof DescribedCall || job.spec().options().unsandboxed()
+    return job.call() instanceof RemoteProgramCall || job.spec().options().unsandboxed()
         ? UNCONFINED
         : CONFINED;
   }

@@ -3,9 +3,9 @@ package dev.millrace.balancer.run;
 import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.task.AttemptId;
-import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.HeldAttempt;
 import dev.millrace.model.task.TaskReport;
+import dev.millrace.model.task.WorkerDirective;
 import dev.millrace.program.Piece;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -25,10 +25,10 @@ public final class InheritedAttempts {
 
     /// Returns the directive that rejects this attempt. A finished attempt is released rather than
     /// discarded, because an earlier balancer may have recorded its result.
-    public Directive refusal() {
+    public WorkerDirective refusal() {
       return held.result().isPresent()
-          ? new Directive.Release(worker, List.of(held.attempt()))
-          : new Directive.Discard(worker, held.attempt());
+          ? new WorkerDirective.Release(worker, List.of(held.attempt()))
+          : new WorkerDirective.Discard(worker, held.attempt());
     }
   }
 

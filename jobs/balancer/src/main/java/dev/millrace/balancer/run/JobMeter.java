@@ -1,6 +1,6 @@
 package dev.millrace.balancer.run;
 
-import dev.millrace.balancer.plan.Estimate;
+import dev.millrace.balancer.plan.RemainingTimeEstimator;
 import dev.millrace.balancer.plan.SpeedWindow;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobInfo;
@@ -19,7 +19,7 @@ final class JobMeter {
   private final Combine combine;
   private final SpeedWindow speed = new SpeedWindow();
   private long seenBytes;
-  private long answerBytes;
+  private long resultBytes;
 
   JobMeter(Combine combine) {
     this.combine = combine;
@@ -37,8 +37,8 @@ final class JobMeter {
   }
 
   /// Sets the size of a result that only becomes available when the job ends.
-  void answered(long bytes) {
-    answerBytes = bytes;
+  void setResultSize(long bytes) {
+    resultBytes = bytes;
   }
 
   /// @param goesOn whether more tasks may run
@@ -49,7 +49,7 @@ final class JobMeter {
     long done = job.state() == JobState.SUCCEEDED ? total : stage.bytesDone();
     Optional<Remaining> remaining =
         goesOn
-            ? Estimate.remaining(
+            ? RemainingTimeEstimator.remaining(
                 total - done + laterBytes(stage),
                 stage.paces(now),
                 stage.pacesToCome(),
@@ -68,7 +68,7 @@ final class JobMeter {
         remaining,
         // A step's input is only used for placement, and isn't read as a piece.
         job.spec().program().isStep() ? Optional.empty() : stall(stage, now),
-        combine instanceof Combine.ConcatenateInOrder ? stage.bytesInOrder() : answerBytes,
+        combine instanceof Combine.ConcatenateInOrder ? stage.bytesInOrder() : resultBytes,
         Optional.empty(),
         List.of());
   }

@@ -1,6 +1,6 @@
 package dev.millrace.balancer.run;
 
-import dev.millrace.balancer.plan.Estimate.Pace;
+import dev.millrace.balancer.plan.RemainingTimeEstimator.Pace;
 import dev.millrace.base.Backoff;
 import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
@@ -58,7 +58,7 @@ public final class JobRun {
 
   private final Combine combine;
   private final AttemptLog attempts = new AttemptLog();
-  private final Optional<FilesAnswer> files;
+  private final Optional<OutputFileSet> files;
   private final UnrecordedResults unrecorded = new UnrecordedResults();
   private final Backoff backoff = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(2));
   private final JobMeter meter;
@@ -91,13 +91,13 @@ public final class JobRun {
     this.meter = new JobMeter(combine);
     this.files =
         combine instanceof Combine.Files && !job.spec().program().isStep()
-            ? Optional.of(new FilesAnswer(job.spec().outputKey()))
+            ? Optional.of(new OutputFileSet(job.spec().outputKey()))
             : Optional.empty();
     this.stage = new StageRun(0, rest, done);
     this.shown = stage;
     stages.add(stage);
     this.phase = stage.complete() ? afterStage() : new Phase.Running(Optional.empty());
-    files.ifPresent(answer -> done.forEach(answer::add));
+    files.ifPresent(fileSet -> done.forEach(fileSet::add));
     if (unpublishable().isPresent()) {
       stop(unpublishable(), 0);
     }
@@ -120,7 +120,7 @@ public final class JobRun {
 
   /// Why the files that tasks wrote can't be published together.
   private Optional<ErrorMessage> unpublishable() {
-    return files.flatMap(FilesAnswer::refusal).map(JobViews::unpublishable);
+    return files.flatMap(OutputFileSet::refusal).map(JobViews::unpublishable);
   }
 
   public Job job() {
@@ -226,9 +226,9 @@ public final class JobRun {
     stage.take(result);
     stage.learnPace(result);
     unrecorded.add(result, now);
-    files.ifPresent(answer -> answer.add(result));
+    files.ifPresent(fileSet -> fileSet.add(result));
     if (phase instanceof Phase.Running running) {
-      settle(running, now);
+      advanceIfIdle(running, now);
     }
     revision++;
   }
@@ -287,12 +287,12 @@ public final class JobRun {
       Phase.Running after =
           new Phase.Running(running.setAside().or(() -> Optional.of(how.error())));
       phase = after;
-      settle(after, now);
+      advanceIfIdle(after, now);
     }
   }
 
   /// Moves to the next phase if the stage has nothing left to run.
-  private void settle(Phase.Running running, long now) {
+  private void advanceIfIdle(Phase.Running running, long now) {
     if (unpublishable().isPresent()) {
       stop(unpublishable(), now);
     } else if (stage.complete()) {
@@ -333,7 +333,7 @@ public final class JobRun {
 
   private boolean repeat(StageRun of, Predicate<TaskResult> lost, TaskAttempt.Cause cause) {
     List<TaskResult> gone = of.repeat(lost, cause);
-    files.ifPresent(answer -> gone.forEach(answer::remove));
+    files.ifPresent(fileSet -> gone.forEach(fileSet::remove));
     return !gone.isEmpty();
   }
 
@@ -419,7 +419,7 @@ public final class JobRun {
       case Phase.Planning _ ->
           unrecorded.isEmpty()
                   || (combine instanceof Combine.Aggregate
-                      && ReductionInput.carries(stage.results()))
+                      && ReductionInput.fitsInOrder(stage.results()))
               ? new CatalogAction.Plan(stage.stage(), stage.results())
               : new CatalogAction.Save(batch());
       case Phase.Publishing _ ->
@@ -568,8 +568,8 @@ public final class JobRun {
   }
 
   /// Sets the size of a result that only becomes available when the job ends.
-  public void answered(long bytes) {
-    meter.answered(bytes);
+  public void setResultSize(long bytes) {
+    meter.setResultSize(bytes);
   }
 
   /// Returns the job's progress, assuming that it can use `usableSlots` slots.

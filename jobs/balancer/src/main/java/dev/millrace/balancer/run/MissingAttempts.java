@@ -24,9 +24,9 @@ public final class MissingAttempts {
   /// The attempts of stages that have not begun.
   private final List<TaskAttempt> running = new ArrayList<>();
 
-  private record Blamed(TaskAttempt attempt, StageRun stage) {}
+  private record CrashedAttempt(TaskAttempt attempt, StageRun stage) {}
 
-  private final Map<AttemptId, Blamed> missing = new LinkedHashMap<>();
+  private final Map<AttemptId, CrashedAttempt> missing = new LinkedHashMap<>();
   private long blamedNanos;
 
   /// @param earlier the job's history as saved in the catalog
@@ -56,7 +56,7 @@ public final class MissingAttempts {
 
   /// Counts a worker crash against each task of the current stage whose attempt is missing. Call
   /// this before any task is adopted or started.
-  public void blame(JobRun run, List<InheritedAttempts.Item> held, long now) {
+  public void countCrashes(JobRun run, List<InheritedAttempts.Item> held, long now) {
     StageRun stage = run.stage();
     for (TaskAttempt attempt : running) {
       if (waits(attempt, stage)) {
@@ -66,7 +66,7 @@ public final class MissingAttempts {
         }
         if (held.stream().noneMatch(item -> item.held().attempt().equals(attempt.id()))) {
           stage.note(task, history -> history.plusDeaths(1).next(TaskAttempt.Cause.RESUMED));
-          missing.put(attempt.id(), new Blamed(attempt, stage));
+          missing.put(attempt.id(), new CrashedAttempt(attempt, stage));
           run.attempts().amend(attempt, TaskAttempt.Outcome.BLAMED);
           blamedNanos = now;
         }
@@ -77,10 +77,10 @@ public final class MissingAttempts {
 
   /// Clears the blame for an attempt when a worker reports late that it still holds it.
   public void clearBlame(JobRun run, AttemptId id) {
-    Blamed blamed = missing.remove(id);
-    if (blamed != null) {
-      blamed.stage().note(blamed.attempt().task().task(), history -> history.plusDeaths(-1));
-      run.attempts().amend(blamed.attempt(), TaskAttempt.Outcome.ABANDONED);
+    CrashedAttempt crashed = missing.remove(id);
+    if (crashed != null) {
+      crashed.stage().note(crashed.attempt().task().task(), history -> history.plusDeaths(-1));
+      run.attempts().amend(crashed.attempt(), TaskAttempt.Outcome.ABANDONED);
     }
   }
 
@@ -88,7 +88,7 @@ public final class MissingAttempts {
   /// sent, so the worker may never have received it.
   public void clearBlameIfOutlived(JobRun run, Predicate<TaskAttempt> outlived) {
     missing.values().stream()
-        .map(Blamed::attempt)
+        .map(CrashedAttempt::attempt)
         .filter(attempt -> attempt.outcome() == TaskAttempt.Outcome.RUNNING)
         .filter(outlived)
         .toList()
@@ -96,11 +96,12 @@ public final class MissingAttempts {
   }
 
   /// Once the grace period is over, sets aside the tasks that have crashed too many workers.
-  public void judge(JobRun run, long now) {
+  public void setAsideCrashingTasks(JobRun run, long now) {
     if (missing.isEmpty() || now - blamedNanos < GRACE_NANOS || run.wentBack()) {
       return;
     }
-    for (TaskAttempt attempt : missing.values().stream().map(Blamed::attempt).toList().reversed()) {
+    for (TaskAttempt attempt :
+        missing.values().stream().map(CrashedAttempt::attempt).toList().reversed()) {
       Piece piece = piece(attempt);
       int deaths = run.stage().history(piece.task()).deaths();
       if (waits(attempt, run.stage()) && deaths >= run.rule().deaths()) {

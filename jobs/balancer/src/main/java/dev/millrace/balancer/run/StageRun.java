@@ -1,6 +1,6 @@
 package dev.millrace.balancer.run;
 
-import dev.millrace.balancer.plan.Estimate.Pace;
+import dev.millrace.balancer.plan.RemainingTimeEstimator.Pace;
 import dev.millrace.base.Check;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.TaskAttempt;
@@ -393,7 +393,7 @@ public final class StageRun {
   }
 
   /// Whether a piece is known to take no longer than a few messages.
-  public boolean brief(Piece piece) {
+  public boolean isShortPiece(Piece piece) {
     return measured() && expectedNanos(piece) < BRIEF_NANOS;
   }
 

@@ -21,7 +21,8 @@ public final class StepReports {
 
   /// Returns why a result can't be accepted, phrased as the predicate of a sentence about the
   /// result.
-  public static Optional<String> flaw(JobId job, JobSpec spec, Step step, TaskResult result) {
+  public static Optional<String> rejectionReason(
+      JobId job, JobSpec spec, Step step, TaskResult result) {
     if (result.state().length() > StepReport.MAX_BYTES) {
       return Optional.of("has a report of " + result.state().length() + " bytes");
     }

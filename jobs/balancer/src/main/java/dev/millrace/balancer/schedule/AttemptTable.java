@@ -10,10 +10,10 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.AttemptId;
-import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.TaskAttempt.Outcome;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
+import dev.millrace.model.task.WorkerDirective;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -40,11 +40,11 @@ final class AttemptTable {
 
   private final Map<AttemptId, LiveAttempt> attempts = new LinkedHashMap<>();
   private final long epoch;
-  private final Consumer<Directive> directives;
+  private final Consumer<WorkerDirective> directives;
   private long lastNumber;
   private long refusedReports;
 
-  AttemptTable(long epoch, Consumer<Directive> directives) {
+  AttemptTable(long epoch, Consumer<WorkerDirective> directives) {
     this.epoch = epoch;
     this.directives = directives;
   }
@@ -63,9 +63,12 @@ final class AttemptTable {
   void start(TaskPlacement.Choice choice, long now) {
     LiveAttempt attempt = add(new AttemptId(epoch, ++lastNumber), choice, now);
     LiveJob live = choice.live();
-    var start = new Directive.Start(choice.worker().node(), live.order(attempt.id, choice.piece()));
+    var start =
+        new WorkerDirective.Start(choice.worker().node(), live.order(attempt.id, choice.piece()));
     if (live.run.rule().unconfined()
-        && live.run.attempts().announce(attempt.id, live.run.stage().brief(choice.piece()))) {
+        && live.run
+            .attempts()
+            .requestImmediateSave(attempt.id, live.run.stage().isShortPiece(choice.piece()))) {
       live.unsent.put(attempt.id, start);
     } else {
       directives.accept(start);
@@ -74,7 +77,7 @@ final class AttemptTable {
 
   /// Sends a job's held-back orders whose attempts have now been saved in the catalog.
   void sendAnnounced(LiveJob live, long now) {
-    for (Directive.Start start : List.copyOf(live.unsent.values())) {
+    for (WorkerDirective.Start start : List.copyOf(live.unsent.values())) {
       LiveAttempt attempt = Objects.requireNonNull(attempts.get(start.order().attempt()));
       if (!attempt.worker.suspect && !live.run.attempts().announced().contains(attempt.id)) {
         live.unsent.remove(attempt.id);
@@ -195,9 +198,9 @@ final class AttemptTable {
   /// Returns the result if it has won.
   private Optional<TaskResult> finish(LiveAttempt attempt, TaskResult result, long now) {
     LiveJob live = attempt.live;
-    Optional<String> flaw = attempt.flaw(result);
+    Optional<String> flaw = attempt.rejectionReason(result);
     if (flaw.isPresent()) {
-      directives.accept(new Directive.Discard(attempt.worker.node(), attempt.id));
+      directives.accept(new WorkerDirective.Discard(attempt.worker.node(), attempt.id));
       String message =
           "task %s: the result of node %s %s: look at that node's log"
               .formatted(attempt.task, attempt.worker.node().brief(), flaw.get());
@@ -208,7 +211,7 @@ final class AttemptTable {
     }
     attempt.worker.losses.reset();
     live.run.attempts().slot(attempt.id, result.slot());
-    Optional<TaskResult> judged = live.checks.judge(result, attempt.worker.offer);
+    Optional<TaskResult> judged = live.verifier.verify(result, attempt.worker.offer);
     judged.ifPresentOrElse(winner -> accept(attempt, winner, now), () -> awaitCheck(attempt, now));
     return judged;
   }
@@ -216,7 +219,7 @@ final class AttemptTable {
   /// Discards a result that must be checked by a second computation, keeping only its digest. If
   /// another attempt is still running, it serves as the check.
   private void awaitCheck(LiveAttempt attempt, long now) {
-    directives.accept(new Directive.Discard(attempt.worker.node(), attempt.id));
+    directives.accept(new WorkerDirective.Discard(attempt.worker.node(), attempt.id));
     detach(attempt, Outcome.COMPARED, "", now);
     if (!attempt.live.attempts.containsKey(attempt.piece.task())) {
       attempt.live.run.check(attempt.piece);
@@ -232,7 +235,7 @@ final class AttemptTable {
     for (LiveAttempt loser : List.copyOf(live.attemptsOf(attempt.piece.task()))) {
       discard(loser, Outcome.SUPERSEDED, "node " + result.node().brief() + " finished first", now);
     }
-    live.unreleased.add(new LiveJob.Won(attempt.id, result));
+    live.unreleased.add(new LiveJob.AcceptedAttempt(attempt.id, result));
     live.run.finished(result, now);
   }
 
@@ -241,7 +244,7 @@ final class AttemptTable {
     int task = attempt.piece.task();
     detach(attempt, attempt.cancelled ? Outcome.CANCELLED : outcome, how.message(), now);
     if (attempt.worker.volunteer()) {
-      live.checks.withhold(task);
+      live.verifier.withhold(task);
     }
     if (how.kind() == FailureKind.LOST) {
       live.placement.avoid(how.node(), now);
@@ -315,7 +318,7 @@ final class AttemptTable {
         }
       } else if (!attempt.cancelled) {
         attempt.cancelled = true;
-        directives.accept(new Directive.Cancel(attempt.worker.node(), attempt.id));
+        directives.accept(new WorkerDirective.Cancel(attempt.worker.node(), attempt.id));
       }
     }
   }
@@ -329,16 +332,18 @@ final class AttemptTable {
   void release(LiveJob live) {
     Map<NodeId, List<AttemptId>> recorded = new HashMap<>();
     while (live.unreleased.size() > live.run.unrecordedTasks()) {
-      LiveJob.Won won = live.unreleased.removeFirst();
-      recorded.computeIfAbsent(won.result().node(), _ -> new ArrayList<>()).add(won.attempt());
+      LiveJob.AcceptedAttempt accepted = live.unreleased.removeFirst();
+      recorded
+          .computeIfAbsent(accepted.result().node(), _ -> new ArrayList<>())
+          .add(accepted.attempt());
     }
-    recorded.forEach((node, ids) -> directives.accept(new Directive.Release(node, ids)));
+    recorded.forEach((node, ids) -> directives.accept(new WorkerDirective.Release(node, ids)));
   }
 
   private void discard(LiveAttempt attempt, Outcome outcome, String detail, long now) {
     detach(attempt, outcome, detail, now);
     if (attempt.sent()) {
-      directives.accept(new Directive.Discard(attempt.worker.node(), attempt.id));
+      directives.accept(new WorkerDirective.Discard(attempt.worker.node(), attempt.id));
     } else {
       remove(attempt);
     }

@@ -75,7 +75,7 @@ record FairShare(WorkerLoad worker, int allSlots, long now) {
 
   private boolean mayTakeTurns(LiveJob live) {
     if (live.run.rule().clustered()
-        && live.run.next(now).filter(live.run.stage()::brief).isPresent()) {
+        && live.run.next(now).filter(live.run.stage()::isShortPiece).isPresent()) {
       return true;
     }
     if (worker.attemptsOf(live) >= worker.offer.slots()) {

@@ -3,7 +3,7 @@ package dev.millrace.balancer.schedule;
 import dev.millrace.balancer.admission.ReuseCheck;
 import dev.millrace.balancer.reuse.ReusedParts;
 import dev.millrace.balancer.run.CatalogAction;
-import dev.millrace.balancer.run.FilesAnswer;
+import dev.millrace.balancer.run.OutputFileSet;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.ErrorMessage;
@@ -255,7 +255,7 @@ final class JobDriver implements Runnable {
     jobs.change(
         live,
         (run, now) -> {
-          run.answered(files.sizeBytes());
+          run.setResultSize(files.sizeBytes());
           run.ended(succeeded);
         });
   }
@@ -268,7 +268,7 @@ final class JobDriver implements Runnable {
     var publish =
         new CatalogCommand.PublishFiles(
             id,
-            FilesAnswer.of(duty.job(), duty.results()),
+            OutputFileSet.of(duty.job(), duty.results()),
             nodes(duty),
             jobs.unsaved(live),
             VolunteerWork.of(duty.pieces().stream()),
@@ -278,7 +278,7 @@ final class JobDriver implements Runnable {
   }
 
   private void publishObject(CatalogAction.Publish duty) {
-    Optional<Stored> made = answer(duty);
+    Optional<Stored> made = result(duty);
     if (made.isEmpty()) {
       return;
     }
@@ -290,7 +290,7 @@ final class JobDriver implements Runnable {
           catalog.execute(
               new CatalogCommand.PublishJob(
                   id,
-                  JobVersions.answer(id),
+                  JobVersions.resultVersionId(id),
                   made.get(),
                   nodes,
                   kept(duty),
@@ -307,7 +307,7 @@ final class JobDriver implements Runnable {
     jobs.change(
         live,
         (run, now) -> {
-          run.answered(version.sizeBytes());
+          run.setResultSize(version.sizeBytes());
           run.ended(ended);
         });
   }
@@ -340,9 +340,9 @@ final class JobDriver implements Runnable {
   }
 
   /// Assembles the job's result. On failure, reports the error to the job and returns empty.
-  private Optional<Stored> answer(CatalogAction.Publish duty) {
+  private Optional<Stored> result(CatalogAction.Publish duty) {
     try {
-      return Optional.of(Publisher.answer(duty.job(), live.call.combine(), duty.results()));
+      return Optional.of(ResultAssembler.result(duty.job(), live.call.combine(), duty.results()));
     } catch (MillraceException e) {
       notPublished(e);
       return Optional.empty();
@@ -411,7 +411,7 @@ final class JobDriver implements Runnable {
       return Optional.empty();
     }
     try {
-      StoredVersion version = catalog.execute(Publisher.keep(duty.job(), duty.pieces()));
+      StoredVersion version = catalog.execute(ResultAssembler.keep(duty.job(), duty.pieces()));
       return Optional.of(
           new AnswerParts(parts.kin(), parts.groups(), Optional.of(ObjectRef.of(version))));
     } catch (MillraceException e) {
@@ -447,7 +447,7 @@ final class JobDriver implements Runnable {
             .collect(Collectors.toSet());
     // Only the stored job has the cutoff of its overwrite policy.
     JobSpec spec = live.admitted.spec().with(live.job.spec().options());
-    return jobs.outputs().storeFinished(id, spec, labels, FilesAnswer.of(live.job, finished));
+    return jobs.outputs().storeFinished(id, spec, labels, OutputFileSet.of(live.job, finished));
   }
 
   /// Lists the inputs of failed tasks that had several, such as an empty file and the file after

@@ -17,12 +17,12 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.Program;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.cluster.Problem;
-import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.HeldAttempt;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
+import dev.millrace.model.task.WorkerDirective;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.program.Call;
 import dev.millrace.program.InputLayout;
@@ -40,8 +40,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// The scheduler's state: the unfinished jobs and the workers. It decides which task runs where,
-/// and reacts when workers report, join or leave. It receives events and emits [Directive]s. After
-/// any event, [#place] starts the tasks that can start.
+/// and reacts when workers report, join or leave. It receives events and emits [WorkerDirective]s.
+/// After any event, [#place] starts the tasks that can start.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 final class JobTable {
@@ -52,7 +52,7 @@ final class JobTable {
   private static final long STATUS_NANOS = 100_000_000L;
 
   private final long epoch;
-  private final Consumer<Directive> directives;
+  private final Consumer<WorkerDirective> directives;
   private final AttemptTable attempts;
   private final WorkerPool pool;
   private final VolunteerTrust trust;
@@ -80,7 +80,7 @@ final class JobTable {
   JobTable(
       long epoch,
       Optional<NodeId> here,
-      Consumer<Directive> directives,
+      Consumer<WorkerDirective> directives,
       VolunteerTrust trust,
       long now) {
     this.trust = trust;
@@ -107,7 +107,7 @@ final class JobTable {
     if (live.job.spec().program().isStep()) {
       live.run.follow(live.run.rule().forStep());
     }
-    live.checks = new PieceChecks(live.program.options().volunteers(), trust);
+    live.verifier = new VolunteerResultVerifier(live.program.options().volunteers(), trust);
     live.cutForSlots = pool.slots(live.program);
     jobs.put(live.job.id(), live);
     changed(live, now);
@@ -241,7 +241,8 @@ final class JobTable {
       }
     } else if (jobs.remove(live.job.id(), live)) {
       attempts.discardAll(live, TaskAttempt.Outcome.CANCELLED, "", now);
-      live.workers.forEach(node -> directives.accept(new Directive.EndJob(node, live.job.id())));
+      live.workers.forEach(
+          node -> directives.accept(new WorkerDirective.EndJob(node, live.job.id())));
       ended.put(live.job.id(), JobViews.ended(progress(live, now)));
     }
   }
@@ -255,7 +256,7 @@ final class JobTable {
         inherited.take(one ->
             one.held().job().equals(live.job.id())
                 && (one.held().task().stage() <= stage.stage() || live.run.ended()));
-    live.missing.blame(live.run, held, now);
+    live.missing.countCrashes(live.run, held, now);
     live.missing.clearBlameIfOutlived(
         live.run,
         one -> pool.find(one.node()).filter(it -> it.offer.hasOutlived(one.id())).isPresent());
@@ -351,12 +352,12 @@ final class JobTable {
   /// Maintains a job between catalog actions: applies the current volume map, reruns tasks whose
   /// outputs are lost, and does any work that was waiting for a timer or the catalog.
   void survey(LiveJob live, VolumeLocations locations, long now) {
-    live.missing.judge(live.run, now);
+    live.missing.setAsideCrashingTasks(live.run, now);
     if (live.lease.expired(now)) {
       live.run.abandon(live.lease.failure(live.job), now);
     }
-    if (live.checks.reviewDue()) {
-      repeatDoubted(live, now);
+    if (live.verifier.reviewDue()) {
+      repeatDistrustedPieces(live, now);
     }
     changed(live, now);
     if (locations.equals(live.locality.locations())) {
@@ -366,7 +367,7 @@ final class JobTable {
     if (locations.anyLost()) {
       int stage = live.run.stage().stage();
       live.run.repeat(locations::lost);
-      live.unreleased.removeIf(won -> locations.lost(won.result()));
+      live.unreleased.removeIf(accepted -> locations.lost(accepted.result()));
       if (live.run.stage().stage() != stage) {
         attempts.discardAll(
             live, TaskAttempt.Outcome.LOST, "an output of the stage before was lost", now);
@@ -380,17 +381,18 @@ final class JobTable {
     for (LiveJob live : jobs.values()) {
       if (!live.run.ended()) {
         results.addAll(live.run.finishedResults());
-        live.unreleased.forEach(won -> results.add(won.result()));
+        live.unreleased.forEach(accepted -> results.add(accepted.result()));
       }
     }
     return results;
   }
 
   /// Repeats the unchecked pieces of volunteers that were suspended or revoked.
-  private void repeatDoubted(LiveJob live, long now) {
+  private void repeatDistrustedPieces(LiveJob live, long now) {
     boolean reducing = live.run.reducing();
-    if (live.run.withdraw(trust::doubts)) {
-      live.unreleased.removeIf(won -> won.result().stage() > 0 || trust.doubts(won.result()));
+    if (live.run.withdraw(trust::distrusts)) {
+      live.unreleased.removeIf(
+          accepted -> accepted.result().stage() > 0 || trust.distrusts(accepted.result()));
       if (reducing) {
         attempts.discardAll(
             live, TaskAttempt.Outcome.LOST, "pieces of a volunteer are computed again", now);
@@ -456,7 +458,12 @@ final class JobTable {
             ? new InputLayout(List.of(layout.totalBytes()), List.of(""), 1)
             : layout.groups();
     return new PieceCutter(
-        cut, call.split(), Math.max(1, slots), sizes, pool.size() > 1, Packing.inputsPerPiece(job));
+        cut,
+        call.split(),
+        Math.max(1, slots),
+        sizes,
+        pool.size() > 1,
+        InputPackingLimit.inputsPerPiece(job));
   }
 
   /// Returns the piece sizes for a program. An instruction's startup cost is negligible and mostly

@@ -1,6 +1,6 @@
 package dev.millrace.balancer.schedule;
 
-import dev.millrace.balancer.run.FilesAnswer;
+import dev.millrace.balancer.run.OutputFileSet;
 import dev.millrace.balancer.run.StepReports;
 import dev.millrace.base.ErrorMessage;
 import dev.millrace.model.FailureKind;
@@ -99,7 +99,7 @@ final class LiveAttempt {
   }
 
   /// Returns the reason why a result is invalid for this attempt, if there is one.
-  Optional<String> flaw(TaskResult result) {
+  Optional<String> rejectionReason(TaskResult result) {
     if (!result.id().equals(task) || !result.node().equals(worker.node())) {
       return Optional.of("names another task or node");
     }
@@ -108,12 +108,13 @@ final class LiveAttempt {
     }
     Optional<Step> step = live.job.spec().program().settings().step();
     if (step.isPresent()) {
-      return StepReports.flaw(live.job.id(), live.job.spec(), step.get(), result);
+      return StepReports.rejectionReason(live.job.id(), live.job.spec(), step.get(), result);
     }
     if (result.state().length() > TaskResult.STATE_BYTES) {
       return Optional.of("has a state of " + result.state().length() + " bytes");
     }
-    if (live.call.combine() instanceof Combine.Files && !FilesAnswer.fits(live.job.id(), result)) {
+    if (live.call.combine() instanceof Combine.Files
+        && !OutputFileSet.fits(live.job.id(), result)) {
       return Optional.of("lists files that are not those of its task and its chunks");
     }
     return Optional.empty();

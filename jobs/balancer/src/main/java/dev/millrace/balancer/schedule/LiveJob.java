@@ -15,12 +15,12 @@ import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.VolunteerUse;
 import dev.millrace.model.task.AttemptId;
-import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.InputPart;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.JobProgram;
 import dev.millrace.model.task.ReductionInput;
 import dev.millrace.model.task.TaskOrder;
+import dev.millrace.model.task.WorkerDirective;
 import dev.millrace.program.Call;
 import dev.millrace.program.Combine;
 import dev.millrace.program.InputLayout;
@@ -77,16 +77,17 @@ final class LiveJob {
   final Map<Integer, List<LiveAttempt>> attempts = new HashMap<>();
 
   /// The results that workers must still keep, in the order in which they are recorded.
-  final Deque<Won> unreleased = new ArrayDeque<>();
+  final Deque<AcceptedAttempt> unreleased = new ArrayDeque<>();
 
   /// Orders that are held back until their attempts are saved in the catalog.
-  final Map<AttemptId, Directive.Start> unsent = new LinkedHashMap<>();
+  final Map<AttemptId, WorkerDirective.Start> unsent = new LinkedHashMap<>();
 
   /// This is set before the job is added to the table.
   MissingAttempts missing = new MissingAttempts(JobHistory.NONE);
 
   /// This is set when the job is added to the table.
-  PieceChecks checks = new PieceChecks(VolunteerUse.NONE, new VolunteerTrust(() -> 0));
+  VolunteerResultVerifier verifier =
+      new VolunteerResultVerifier(VolunteerUse.NONE, new VolunteerTrust(() -> 0));
 
   /// The most attempts that all jobs of its owner may run at once.
   Optional<Integer> ownerSlots = Optional.empty();
@@ -95,13 +96,13 @@ final class LiveJob {
   final Set<NodeId> workers = new HashSet<>();
 
   /// An attempt whose result was accepted.
-  record Won(AttemptId attempt, TaskResult result) {}
+  record AcceptedAttempt(AttemptId attempt, TaskResult result) {}
 
   /// Recorded results of stages that have not begun since the node started.
   private final List<TaskResult> recorded;
 
   /// Whether the output of the latest stage is the job's result.
-  private boolean answers;
+  private boolean isFinalStage;
 
   /// The results of all pieces, once their reduction has begun.
   private List<TaskResult> reduced = List.of();
@@ -130,7 +131,7 @@ final class LiveJob {
     this.changed = changed;
     this.sizes = sizes;
     this.recorded = List.copyOf(recorded);
-    this.answers = !(call.combine() instanceof Combine.Stages);
+    this.isFinalStage = !(call.combine() instanceof Combine.Stages);
     this.program = admitted.program(job.id());
   }
 
@@ -154,7 +155,7 @@ final class LiveJob {
   List<WorkerLoad> admitted(Piece piece, List<WorkerLoad> among) {
     TaskId task = new TaskId(run.stage().stage(), piece.task());
     return usesVolunteers()
-        ? among.stream().filter(worker -> checks.admits(task, worker.offer)).toList()
+        ? among.stream().filter(worker -> verifier.admits(task, worker.offer)).toList()
         : among;
   }
 
@@ -188,7 +189,7 @@ final class LiveJob {
     if (!run.publishing() || run.cancelled()) {
       return false;
     }
-    Set<NodeId> nodes = pool.inDoubt(now);
+    Set<NodeId> nodes = pool.suspectNodes(now);
     return !nodes.isEmpty()
         && run.stage().results().stream()
             .anyMatch(result -> locality.locations().onlyOn(nodes, result));
@@ -201,7 +202,7 @@ final class LiveJob {
       return reductionOrder(attempt, task);
     }
     boolean first = task.stage() == 0;
-    boolean ofAnswer = answers && !run.wentBack();
+    boolean ofResult = isFinalStage && !run.wentBack();
     return new TaskOrder(
         attempt,
         program,
@@ -210,9 +211,11 @@ final class LiveJob {
         piece.offset(),
         piece.lengthBytes(),
         first ? parts(piece) : List.of(),
-        ofAnswer ? Publisher.orderOf(job, piece.task(), false) : Publisher.orderOfStage(job, task),
-        OutputBound.of(admitted.spec(), first ? piece.lengthBytes() : layout.totalBytes()),
-        ofAnswer && piece.task() == run.stage().tasks() - 1,
+        ofResult
+            ? ResultAssembler.orderOf(job, piece.task(), false)
+            : ResultAssembler.orderOfStage(job, task),
+        TaskOutputLimit.of(admitted.spec(), first ? piece.lengthBytes() : layout.totalBytes()),
+        ofResult && piece.task() == run.stage().tasks() - 1,
         Optional.empty(),
         Bytes.EMPTY);
   }
@@ -222,7 +225,7 @@ final class LiveJob {
         new ReductionInput(
             admitted.spec().labels(),
             admitted.contents().sizes(),
-            ReductionInput.carries(reduced) ? reduced : List.of());
+            ReductionInput.fitsInOrder(reduced) ? reduced : List.of());
     return new TaskOrder(
         attempt,
         program,
@@ -231,7 +234,7 @@ final class LiveJob {
         0,
         0,
         List.of(),
-        Publisher.orderOf(job, reduced.size(), true),
+        ResultAssembler.orderOf(job, reduced.size(), true),
         Long.MAX_VALUE,
         true,
         Optional.of(input),
@@ -282,12 +285,12 @@ final class LiveJob {
         rest.add(new Piece(task, from, last ? total - from : share));
       }
     }
-    answers = lastStage;
+    isFinalStage = lastStage;
     run.begin(number, rest, done);
   }
 
   /// Describes a finished task's encrypted output as readable content.
-  Stored sealed(TaskResult result) {
+  Stored outputContent(TaskResult result) {
     return Stored.plain(
         result.output().sizeBytes(),
         "",

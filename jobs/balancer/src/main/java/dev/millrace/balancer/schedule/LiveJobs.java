@@ -24,13 +24,13 @@ import dev.millrace.model.VolumeId;
 import dev.millrace.model.WithFiles;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.cluster.Problem;
-import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.LogRequest;
 import dev.millrace.model.task.RunningTask;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
+import dev.millrace.model.task.WorkerDirective;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Registration;
@@ -72,9 +72,9 @@ public final class LiveJobs implements AutoCloseable {
   private final Workers workers;
   private final Map<NodeId, Worker> present = new ConcurrentHashMap<>();
   private final Registration watch;
-  private final VolumeWatch volumes;
-  private final SlotWatch slotLimits;
-  private final VolunteerWatch volunteers;
+  private final VolumeMapRefresher volumes;
+  private final SlotQuotaCache slotLimits;
+  private final ReputationSync volunteers;
   private final long epoch;
   private final IdSource ids;
   private final OutputPublisher outputs;
@@ -95,12 +95,16 @@ public final class LiveJobs implements AutoCloseable {
     this.workers = workers;
     this.epoch = epoch;
     this.clock = clock;
-    this.volumes = new VolumeWatch(catalog, clock, this::outputVolumes);
-    this.slotLimits = new SlotWatch(catalog, clock);
-    this.volunteers = new VolunteerWatch(this::withTrust, clock);
+    this.volumes = new VolumeMapRefresher(catalog, clock, this::outputVolumes);
+    this.slotLimits = new SlotQuotaCache(catalog, clock);
+    this.volunteers = new ReputationSync(this::withTrust, clock);
     this.table =
         new JobTable(
-            epoch, workers.here(), this::send, new VolunteerTrust(ids::random64), clock.nanoTime());
+            epoch,
+            workers.localNode(),
+            this::send,
+            new VolunteerTrust(ids::random64),
+            clock.nanoTime());
     this.watch = workers.watch(new WorkerEvents());
   }
 
@@ -182,7 +186,7 @@ public final class LiveJobs implements AutoCloseable {
     return locked(jobs -> step.apply(jobs.trust()));
   }
 
-  public VolunteerWatch volunteers() {
+  public ReputationSync volunteers() {
     return volunteers;
   }
 
@@ -192,20 +196,20 @@ public final class LiveJobs implements AutoCloseable {
   }
 
   /// Queues a directive, unless the worker is lost. Its attempts are rejected when it returns.
-  private void send(Directive directive) {
+  private void send(WorkerDirective directive) {
     Worker worker = present.get(directive.worker());
     if (worker != null) {
       outbox.add(() -> tell(worker, directive));
     }
   }
 
-  private void tell(Worker worker, Directive directive) {
+  private void tell(Worker worker, WorkerDirective directive) {
     switch (directive) {
-      case Directive.Start start -> start(worker, start.worker(), start.order());
-      case Directive.Cancel cancel -> worker.cancel(cancel.attempt());
-      case Directive.Discard discard -> worker.discard(List.of(discard.attempt()));
-      case Directive.Release release -> worker.release(release.attempts());
-      case Directive.EndJob end -> worker.endJob(end.job());
+      case WorkerDirective.Start start -> start(worker, start.worker(), start.order());
+      case WorkerDirective.Cancel cancel -> worker.cancel(cancel.attempt());
+      case WorkerDirective.Discard discard -> worker.discard(List.of(discard.attempt()));
+      case WorkerDirective.Release release -> worker.release(release.attempts());
+      case WorkerDirective.EndJob end -> worker.endJob(end.job());
     }
   }
 
@@ -565,7 +569,7 @@ public final class LiveJobs implements AutoCloseable {
   }
 
   /// Jobs that have not ended.
-  public List<JobId> unended() {
+  public List<JobId> unfinished() {
     return locked(jobs -> jobs.all().stream().map(live -> live.job.id()).toList());
   }
 

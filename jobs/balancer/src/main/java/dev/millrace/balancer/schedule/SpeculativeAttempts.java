@@ -35,7 +35,8 @@ final class SpeculativeAttempts {
     List<WorkerLoad> workers =
         pool.withRoom().stream().filter(worker -> !worker.onlyKeptLeft()).toList();
     return first(
-        attempts.stream().filter(attempt -> attempt.worker.suspect && answering(attempt) == 0),
+        attempts.stream()
+            .filter(attempt -> attempt.worker.suspect && responsiveAttempts(attempt) == 0),
         workers,
         pool,
         Cause.SUSPECT);
@@ -52,13 +53,13 @@ final class SpeculativeAttempts {
     }
     List<WorkerLoad> workers = pool.withRoom().stream().filter(WorkerLoad::slotFree).toList();
     return first(
-        attempts.stream().filter(attempt -> straggles(attempt, now)),
+        attempts.stream().filter(attempt -> isStraggler(attempt, now)),
         workers,
         pool,
         Cause.STRAGGLER);
   }
 
-  private static boolean straggles(LiveAttempt attempt, long now) {
+  private static boolean isStraggler(LiveAttempt attempt, long now) {
     StageRun stage = attempt.live.run.stage();
     long elapsed = now - attempt.startedNanos;
     return elapsed > STRAGGLER_NANOS
@@ -66,7 +67,7 @@ final class SpeculativeAttempts {
         && attempt.sent()
         && (attempt.inPlace || attempt.worker.volunteer())
         && !attempt.worker.suspect
-        && answering(attempt) == 1
+        && responsiveAttempts(attempt) == 1
         && (attempt.waitsForRoom || !attempt.live.job.spec().program().isStep())
         && (attempt.waitsForRoom
             || (stage.measured()
@@ -75,7 +76,7 @@ final class SpeculativeAttempts {
   }
 
   /// Counts the attempts of the same task that are on responsive workers.
-  private static long answering(LiveAttempt attempt) {
+  private static long responsiveAttempts(LiveAttempt attempt) {
     return attempt.live.attemptsOf(attempt.piece.task()).stream()
         .filter(one -> !one.worker.suspect)
         .count();
@@ -89,7 +90,7 @@ final class SpeculativeAttempts {
             attempt
                 .live
                 .placement
-                .another(attempt.piece, workers, pool)
+                .workerForExtraAttempt(attempt.piece, workers, pool)
                 .map(worker -> new TaskPlacement.Choice(attempt.live, attempt.piece, worker, cause))
                 .stream())
         .findFirst();

@@ -110,7 +110,7 @@ final class TaskPlacement {
     StageRun stage = live.run.stage();
     return stage.paused(piece.task(), now)
         ? List.of()
-        : riskable(piece, preferred(capable, stage.history(piece.task()), now), pool);
+        : workersForRiskyTask(piece, preferred(capable, stage.history(piece.task()), now), pool);
   }
 
   private List<WorkerLoad> preferred(List<WorkerLoad> capable, RetryHistory history, long now) {
@@ -131,7 +131,8 @@ final class TaskPlacement {
   /// Returns the workers on which it is acceptable to run a task that may crash them. A task's last
   /// chance never shares a worker with another task's last chance, and avoids the balancer's node
   /// if possible.
-  private List<WorkerLoad> riskable(Piece piece, List<WorkerLoad> workers, WorkerPool pool) {
+  private List<WorkerLoad> workersForRiskyTask(
+      Piece piece, List<WorkerLoad> workers, WorkerPool pool) {
     int deathsLeft = live.deathsLeft(piece.task());
     return deathsLeft > 1
         ? workers
@@ -149,7 +150,8 @@ final class TaskPlacement {
   /// and then local input. It is never a volunteer.
   ///
   /// @param withRoom the workers with a free place, least loaded first
-  Optional<WorkerLoad> another(Piece piece, List<WorkerLoad> withRoom, WorkerPool pool) {
+  Optional<WorkerLoad> workerForExtraAttempt(
+      Piece piece, List<WorkerLoad> withRoom, WorkerPool pool) {
     Set<NodeId> excluded = new HashSet<>(live.run.stage().history(piece.task()).failedOn());
     live.attemptsOf(piece.task()).forEach(attempt -> excluded.add(attempt.worker.node()));
     List<WorkerLoad> others =
@@ -157,7 +159,7 @@ final class TaskPlacement {
             .filter(worker -> !worker.volunteer() && !excluded.contains(worker.node()))
             .toList();
     return withRoom.stream()
-        .filter(riskable(piece, others, pool)::contains)
+        .filter(workersForRiskyTask(piece, others, pool)::contains)
         .filter(worker -> ResourceRule.hasRoom(live, worker))
         .max(
             Comparator.comparing(WorkerLoad::slotFree)

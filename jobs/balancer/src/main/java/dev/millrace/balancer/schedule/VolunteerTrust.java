@@ -3,8 +3,8 @@ package dev.millrace.balancer.schedule;
 import dev.millrace.model.Evidence;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.VolunteerId;
-import dev.millrace.model.task.Reputation;
-import dev.millrace.model.task.Verdict;
+import dev.millrace.model.task.VolunteerReputation;
+import dev.millrace.model.task.VolunteerVerdict;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,8 +18,8 @@ final class VolunteerTrust {
   static final int SAMPLE = 10;
 
   private final RandomGenerator random;
-  private final Map<VolunteerId, Reputation> reputations = new HashMap<>();
-  private final List<Verdict> unsaved = new ArrayList<>();
+  private final Map<VolunteerId, VolunteerReputation> reputations = new HashMap<>();
+  private final List<VolunteerVerdict> unsaved = new ArrayList<>();
   private long revision;
 
   /// @param random must not be predictable for volunteers
@@ -29,16 +29,16 @@ final class VolunteerTrust {
 
   /// Whether a volunteer is neither suspended nor revoked.
   boolean accepts(VolunteerId volunteer) {
-    Reputation known = reputations.get(volunteer);
+    VolunteerReputation known = reputations.get(volunteer);
     return known != null && !known.suspended();
   }
 
   boolean trusts(VolunteerId volunteer) {
-    return reputations.getOrDefault(volunteer, Reputation.NEW).trusted();
+    return reputations.getOrDefault(volunteer, VolunteerReputation.NEW).trusted();
   }
 
   /// Whether a result is unchecked and comes from a volunteer that is no longer accepted.
-  boolean doubts(TaskResult result) {
+  boolean distrusts(TaskResult result) {
     return result
         .evidence()
         .filter(Evidence::unchecked)
@@ -52,28 +52,28 @@ final class VolunteerTrust {
     return Math.floorMod(random.nextLong(), SAMPLE) == 0;
   }
 
-  void note(VolunteerId volunteer, Verdict.Kind kind) {
-    unsaved.add(new Verdict(volunteer, kind));
+  void note(VolunteerId volunteer, VolunteerVerdict.Kind kind) {
+    unsaved.add(new VolunteerVerdict(volunteer, kind));
     apply(unsaved.getLast());
-    revision += kind == Verdict.Kind.WRONG ? 1 : 0;
+    revision += kind == VolunteerVerdict.Kind.WRONG ? 1 : 0;
   }
 
-  private void apply(Verdict verdict) {
+  private void apply(VolunteerVerdict verdict) {
     reputations.computeIfPresent(verdict.volunteer(), (_, known) -> known.after(verdict.kind()));
   }
 
-  /// Grows whenever [#doubts] may have changed.
+  /// Grows whenever [#distrusts] may have changed.
   long revision() {
     return revision;
   }
 
-  List<Verdict> unsaved() {
+  List<VolunteerVerdict> unsaved() {
     return List.copyOf(unsaved);
   }
 
   /// Replaces the reputations with the stored ones, which now include the first `count` verdicts of
   /// [#unsaved].
-  void saved(int count, Map<VolunteerId, Reputation> stored) {
+  void saved(int count, Map<VolunteerId, VolunteerReputation> stored) {
     unsaved.subList(0, count).clear();
     reputations.clear();
     reputations.putAll(stored);

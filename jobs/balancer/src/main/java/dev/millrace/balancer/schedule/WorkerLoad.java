@@ -12,7 +12,7 @@ import java.util.Map;
 final class WorkerLoad {
   WorkerOffer offer;
   boolean suspect;
-  final LossStreak losses = new LossStreak();
+  final ConsecutiveTaskLosses losses = new ConsecutiveTaskLosses();
 
   /// The worker's attempts that have not left their slot.
   int takenPlaces;
@@ -39,11 +39,11 @@ final class WorkerLoad {
 
   /// Whether the worker may be given tasks.
   boolean usable() {
-    return !suspect && offer.places() > 0;
+    return !suspect && offer.maxStartedTasks() > 0;
   }
 
   boolean placeFree() {
-    return takenPlaces < offer.places();
+    return takenPlaces < offer.maxStartedTasks();
   }
 
   boolean slotFree() {
@@ -53,7 +53,7 @@ final class WorkerLoad {
   /// Whether the only places left, if any, are those that [FairShare] reserves for small, recently
   /// started jobs.
   boolean onlyKeptLeft() {
-    return !slotFree() && takenPlaces >= offer.places() - offer.slots();
+    return !slotFree() && takenPlaces >= offer.maxStartedTasks() - offer.slots();
   }
 
   /// The resource claims of the worker's commands, as far as the balancer knows them.

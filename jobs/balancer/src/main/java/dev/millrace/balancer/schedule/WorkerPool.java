@@ -128,7 +128,7 @@ final class WorkerPool {
   }
 
   /// The nodes that are suspect, or were lost less than [#SETTLE_NANOS] ago.
-  Set<NodeId> inDoubt(long now) {
+  Set<NodeId> suspectNodes(long now) {
     lostNanos.values().removeIf(since -> now - since >= SETTLE_NANOS);
     Set<NodeId> nodes = new HashSet<>(lostNanos.keySet());
     for (WorkerLoad worker : workers.values()) {

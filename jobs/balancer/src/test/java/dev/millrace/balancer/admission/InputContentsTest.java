@@ -22,14 +22,14 @@ final class InputContentsTest {
   private static final int SMALL = 4096;
   private static final int MANY = 4000;
   private final List<ObjectRef> asked = new ArrayList<>();
-  private int sealedBytes = SMALL;
+  private int encryptedBytes = SMALL;
 
   private Stored find(ObjectRef input) {
     asked.add(input);
     return Stored.plain(
         SMALL - 16,
         "",
-        new Content.Inline(new ChunkId(0, asked.size()), Bytes.copyOf(new byte[sealedBytes])),
+        new Content.Inline(new ChunkId(0, asked.size()), Bytes.copyOf(new byte[encryptedBytes])),
         new WrappedKey(1, Bytes.EMPTY),
         Optional.empty());
   }
@@ -63,7 +63,7 @@ final class InputContentsTest {
 
   @Test
   void theFirstIsKeptHoweverMuchItTakes() {
-    sealedBytes = (int) InputContents.KEPT_BYTES + 1;
+    encryptedBytes = (int) InputContents.KEPT_BYTES + 1;
     InputContents contents = contents(2);
     assertThat(contents.kept(0)).isPresent();
     assertThat(contents.kept(1)).isEmpty();

@@ -215,11 +215,11 @@ final class PrefixReuseTest {
     }
     assertThatThrownBy(() ->
             new Prefixes(fixture.catalog, 10)
-                .list(prefix(0, "p/"), false, false, new FoundInputs()))
+                .list(prefix(0, "p/"), false, false, new InputVersionCache()))
         .hasMessageContaining("more than the 10 inputs");
     assertThat(
             new Prefixes(fixture.catalog, 11)
-                .list(prefix(0, "p/"), false, false, new FoundInputs())
+                .list(prefix(0, "p/"), false, false, new InputVersionCache())
                 .refs())
         .hasSize(11);
   }

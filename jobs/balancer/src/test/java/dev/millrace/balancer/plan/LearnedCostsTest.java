@@ -51,7 +51,7 @@ final class LearnedCostsTest {
     assertThat(costs.pace("new")).isEmpty();
     costs.learn("seen", 8 * MIB, 1000 * MILLI);
     assertThat(costs.pace("seen"))
-        .contains(new Estimate.Pace(PieceCutter.MAX_BYTES, 32_000 * MILLI));
+        .contains(new RemainingTimeEstimator.Pace(PieceCutter.MAX_BYTES, 32_000 * MILLI));
   }
 
   /// One estimate rests on about twenty pieces and may be far off, so the mean of many is judged.

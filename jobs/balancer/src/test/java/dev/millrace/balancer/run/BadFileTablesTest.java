@@ -31,7 +31,7 @@ final class BadFileTablesTest {
   /// For a result with one chunk of 10 bytes.
   private static boolean fits(Bytes table) {
     Manifest output = TestValues.manifest(List.of(new Extent(new ChunkId(1, 1), 10)));
-    return FilesAnswer.fits(
+    return OutputFileSet.fits(
         JOB,
         new TaskResult(
             new TaskId(0, TASK),
@@ -67,7 +67,7 @@ final class BadFileTablesTest {
     assertThat(
             List.of(
                 FIRST,
-                JobVersions.answer(JOB),
+                JobVersions.resultVersionId(JOB),
                 JobVersions.ofFile(JOB, TASK + 1, 1, 1),
                 JobVersions.ofFile(other, TASK, 1, 1)))
         .noneMatch(version -> fits(table(file(FIRST, 10, 1), file(version, 0, 0))));

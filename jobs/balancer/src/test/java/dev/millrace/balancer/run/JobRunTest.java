@@ -2,7 +2,7 @@ package dev.millrace.balancer.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.balancer.plan.Estimate.Pace;
+import dev.millrace.balancer.plan.RemainingTimeEstimator.Pace;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.ErrorInfo;

@@ -11,10 +11,10 @@ import dev.millrace.balancer.run.MissingAttempts;
 import dev.millrace.balancer.run.UnrecordedResults;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskResult;
-import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.HeldAttempt;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.model.task.TaskAttempt.Cause;
+import dev.millrace.model.task.WorkerDirective;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -130,7 +130,8 @@ final class InheritanceTest {
       for (SimulatedWorker worker : cluster.workers) {
         worker
             .held()
-            .forEach(it -> worker.inbox.add(new Directive.Discard(worker.node, it.attempt())));
+            .forEach(
+                it -> worker.inbox.add(new WorkerDirective.Discard(worker.node, it.attempt())));
         var _ = worker.step(0);
       }
       cluster.takeOver(0);

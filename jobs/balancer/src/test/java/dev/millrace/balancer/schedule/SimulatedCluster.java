@@ -3,9 +3,9 @@ package dev.millrace.balancer.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.balancer.JobFixture;
-import dev.millrace.balancer.admission.DescribedCall;
 import dev.millrace.balancer.admission.InputContents;
 import dev.millrace.balancer.admission.JobAdmission.Admitted;
+import dev.millrace.balancer.admission.RemoteProgramCall;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
@@ -34,9 +34,9 @@ import dev.millrace.model.VolumeId;
 import dev.millrace.model.VolunteerId;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.cluster.Equipment;
-import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.Resources;
 import dev.millrace.model.task.TaskReport;
+import dev.millrace.model.task.WorkerDirective;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.plugin.Split;
 import dev.millrace.program.Call;
@@ -60,9 +60,9 @@ final class SimulatedCluster {
   static final Program.Instruction PROGRAM = new Program.Instruction("compress", List.of());
   static final Call BUILT_IN = Instructions.load().find(PROGRAM.name()).parse(List.of());
   static final Call PLUG_IN =
-      new DescribedCall(new Split.Lines(), new Combine.ConcatenateInOrder(), 1);
+      new RemoteProgramCall(new Split.Lines(), new Combine.ConcatenateInOrder(), 1);
   static final Call TWO_STAGES =
-      new DescribedCall(
+      new RemoteProgramCall(
           new Split.Lines(),
           new Combine.Stages((_, _) -> {
             throw new AssertionError("the simulation plans");
@@ -111,9 +111,9 @@ final class SimulatedCluster {
     return workers.get(index);
   }
 
-  private void send(Directive directive) {
+  private void send(WorkerDirective directive) {
     SimulatedWorker worker = worker((int) directive.worker().value().low());
-    if (directive instanceof Directive.Start start) {
+    if (directive instanceof WorkerDirective.Start start) {
       assertThat(worker.silentNanos).as("no suspect gets a task").isLessThan(SECOND);
       assertThat(worker.offer.canRun(start.order().job())).isTrue();
     }

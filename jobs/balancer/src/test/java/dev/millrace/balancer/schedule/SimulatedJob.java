@@ -128,7 +128,7 @@ final class SimulatedJob {
           assertWhole(publish.pieces());
           published = publish.results();
           pieces = publish.pieces();
-          run.ended(job.succeeded(2, JobVersions.answer(job.id()), List.of()));
+          run.ended(job.succeeded(2, JobVersions.resultVersionId(job.id()), List.of()));
         }
       }
       case CatalogAction.End ending -> {

@@ -12,10 +12,10 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.AttemptId;
-import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.HeldAttempt;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
+import dev.millrace.model.task.WorkerDirective;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.testkit.TestValues;
 import java.util.ArrayDeque;
@@ -37,7 +37,7 @@ final class SimulatedWorker {
   private static final Sha256 WRONG = Sha256.of(new byte[] {2});
 
   final NodeId node;
-  final Queue<Directive> inbox = new ArrayDeque<>();
+  final Queue<WorkerDirective> inbox = new ArrayDeque<>();
   final Map<AttemptId, HeldAttempt> kept = new LinkedHashMap<>();
   final List<TaskOrder> begun = new ArrayList<>();
 
@@ -146,21 +146,22 @@ final class SimulatedWorker {
         : result;
   }
 
-  private void obey(Directive directive, List<TaskReport> reports) {
+  private void obey(WorkerDirective directive, List<TaskReport> reports) {
     switch (directive) {
-      case Directive.Start start -> {
+      case WorkerDirective.Start start -> {
         begun.add(start.order());
         running.put(start.order().attempt(), new Task(start.order()));
       }
-      case Directive.Cancel cancel -> fail(cancel.attempt(), ErrorCode.CANCELLED, reports);
-      case Directive.Discard discard -> {
+      case WorkerDirective.Cancel cancel -> fail(cancel.attempt(), ErrorCode.CANCELLED, reports);
+      case WorkerDirective.Discard discard -> {
         fail(discard.attempt(), ErrorCode.CANCELLED, reports);
         Optional.ofNullable(kept.remove(discard.attempt()))
             .flatMap(HeldAttempt::result)
             .ifPresent(freed::add);
       }
-      case Directive.Release release -> release.attempts().forEach(kept::remove);
-      case Directive.EndJob end -> kept.values().removeIf(held -> held.job().equals(end.job()));
+      case WorkerDirective.Release release -> release.attempts().forEach(kept::remove);
+      case WorkerDirective.EndJob end ->
+          kept.values().removeIf(held -> held.job().equals(end.job()));
     }
   }
 

@@ -11,11 +11,11 @@ import dev.millrace.model.Priority;
 import dev.millrace.model.VolunteerId;
 import dev.millrace.model.VolunteerUse;
 import dev.millrace.model.VolunteerWork;
-import dev.millrace.model.task.Reputation;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.model.task.TaskAttempt.Cause;
 import dev.millrace.model.task.TaskAttempt.Outcome;
-import dev.millrace.model.task.Verdict;
+import dev.millrace.model.task.VolunteerReputation;
+import dev.millrace.model.task.VolunteerVerdict;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.program.Call;
 import dev.millrace.program.Instructions;
@@ -30,17 +30,18 @@ import org.junit.jupiter.api.Test;
 /// Which results of volunteers become a part of an answer. Worker 0 is the cluster's own.
 @Tag("optimized")
 final class VolunteerChecksTest {
-  private static final Reputation TRUSTED = new Reputation(Reputation.TRUSTED_AFTER, 0, false);
+  private static final VolunteerReputation TRUSTED =
+      new VolunteerReputation(VolunteerReputation.TRUSTED_AFTER, 0, false);
   private static final Call COUNT = Instructions.load().find("count").parse(List.of());
 
   private final SimulatedCluster cluster = new SimulatedCluster(1);
-  private final Map<VolunteerId, Reputation> stored = new HashMap<>();
+  private final Map<VolunteerId, VolunteerReputation> stored = new HashMap<>();
 
   private static VolunteerId token(int number) {
     return new VolunteerId(new Id128(7, number));
   }
 
-  private SimulatedWorker volunteer(int token, Reputation reputation) {
+  private SimulatedWorker volunteer(int token, VolunteerReputation reputation) {
     stored.put(token(token), reputation);
     cluster.trust.saved(0, stored);
     return cluster.join(Optional.of(token(token)));
@@ -58,10 +59,10 @@ final class VolunteerChecksTest {
     return VolunteerWork.of(job.pieces.stream());
   }
 
-  private List<Verdict.Kind> verdicts(int token) {
+  private List<VolunteerVerdict.Kind> verdicts(int token) {
     return cluster.trust.unsaved().stream()
         .filter(verdict -> verdict.volunteer().equals(token(token)))
-        .map(Verdict::kind)
+        .map(VolunteerVerdict::kind)
         .toList();
   }
 
@@ -78,22 +79,22 @@ final class VolunteerChecksTest {
 
   @Test
   void aNewVolunteerIsCheckedUntilTenPiecesAgree() {
-    volunteer(1, Reputation.NEW);
+    volunteer(1, VolunteerReputation.NEW);
     VolunteerWork work = finishRight(submit(BUILT_IN, VolunteerUse.SAMPLE));
-    assertThat(verdicts(1).subList(0, 10)).containsOnly(Verdict.Kind.AGREED);
+    assertThat(verdicts(1).subList(0, 10)).containsOnly(VolunteerVerdict.Kind.AGREED);
     assertThat(work.unchecked())
         .isPositive()
-        .isEqualTo(Collections.frequency(verdicts(1), Verdict.Kind.UNCHECKED));
+        .isEqualTo(Collections.frequency(verdicts(1), VolunteerVerdict.Kind.UNCHECKED));
     assertThat(work.pieces()).isEqualTo(verdicts(1).size());
   }
 
   @Test
   void newVolunteersThatTellTheSameLieDoNotConfirmEachOther() {
-    volunteer(1, Reputation.NEW).lies = _ -> true;
-    volunteer(2, Reputation.NEW).lies = _ -> true;
+    volunteer(1, VolunteerReputation.NEW).lies = _ -> true;
+    volunteer(2, VolunteerReputation.NEW).lies = _ -> true;
     assertThat(finishRight(submit(BUILT_IN, VolunteerUse.SAMPLE))).isEqualTo(VolunteerWork.NONE);
-    assertThat(verdicts(1)).containsOnly(Verdict.Kind.WRONG);
-    assertThat(verdicts(2)).containsOnly(Verdict.Kind.WRONG);
+    assertThat(verdicts(1)).containsOnly(VolunteerVerdict.Kind.WRONG);
+    assertThat(verdicts(2)).containsOnly(VolunteerVerdict.Kind.WRONG);
   }
 
   @Test
@@ -158,7 +159,7 @@ final class VolunteerChecksTest {
     cluster.workers.forEach(worker -> worker.writes = false);
     SimulatedJob job = submit(COUNT, VolunteerUse.SAMPLE);
     cluster.runUntil(job.live.run::reducing);
-    cluster.trust.note(token(1), Verdict.Kind.WRONG);
+    cluster.trust.note(token(1), VolunteerVerdict.Kind.WRONG);
     assertThat(finishRight(job)).isEqualTo(VolunteerWork.NONE);
     assertThat(cluster.worker(0).begun.getLast().reduction().orElseThrow().results())
         .isEqualTo(job.pieces);

@@ -71,7 +71,8 @@ final class WorkerFaultsTest {
     assertThat(problems()).map(Problem::reminder).containsExactly(false);
     assertThat(problems().getFirst().what()).contains(victim.node.brief());
     assertThat(
-            cluster.table.workerProblems(cluster.now + SECOND + LossStreak.REPORTED_FOR.toNanos()))
+            cluster.table.workerProblems(
+                cluster.now + SECOND + ConsecutiveTaskLosses.REPORTED_FOR.toNanos()))
         .isEmpty();
 
     victim.failure = _ -> Optional.empty();
@@ -312,7 +313,7 @@ final class WorkerFaultsTest {
     assertThat(cluster.workers)
         .flatExtracting(worker -> worker.begun)
         .allMatch(order ->
-            order.output().version().equals(JobVersions.answer(job.job.id()))
+            order.output().version().equals(JobVersions.resultVersionId(job.job.id()))
                 == (order.task().stage() == 1));
   }
 }

@@ -57,7 +57,7 @@ record CheckCall(LineOrder order, SortLimits limits, SortMemory memory) implemen
   }
 
   private static void reduce(
-      List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream answer) {
+      List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream jobResult) {
     long lines = 0;
     for (TaskResult result : results) {
       ByteBuffer state = ByteBuffer.wrap(result.state().toArray());

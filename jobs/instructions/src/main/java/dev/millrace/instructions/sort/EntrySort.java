@@ -162,7 +162,7 @@ final class EntrySort {
     Check.that(position != INPUT_ORDER, "two lines begin at %d", entries.start(from));
     int next = order.next(position, entries.word(from));
     if (next == LineOrder.END) {
-      return settle(from, to);
+      return breakTies(from, to);
     }
     if (to - from <= TINY_GROUP) {
       sortByComparison(from, to, next);
@@ -172,7 +172,7 @@ final class EntrySort {
       next = firstDifference(from, to, next);
     }
     if (next == LineOrder.END) {
-      return settle(from, to);
+      return breakTies(from, to);
     }
     byte[] memory = entries.memory();
     for (int i = from; i < to; i++) {
@@ -225,7 +225,7 @@ final class EntrySort {
   }
 
   /// Applies the order's tie rule to lines that agree in all words.
-  private int settle(int from, int to) {
+  private int breakTies(int from, int to) {
     switch (order.ties()) {
       case SAME -> {}
       case INPUT_ORDER -> {

@@ -56,8 +56,8 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
       int ranges = groups.get(group).ranges();
       if (range < ranges) {
         Task run = new Task(group, range, input, context);
-        try (SortMemory.Taken taken = run.takeMemory()) {
-          return PartCodec.encode(run.merge(taken.bytes(), output).stream().toList());
+        try (SortMemory.Grant grant = run.takeMemory()) {
+          return PartCodec.encode(run.merge(grant.bytes(), output).stream().toList());
         }
       }
       range -= ranges;
@@ -74,8 +74,8 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
   void read(int range, StageInput input, TaskContext context, RangeReader reader)
       throws IOException {
     Task task = new Task(0, range, input, context);
-    try (SortMemory.Taken taken = task.takeMemory()) {
-      byte[] bytes = taken.bytes();
+    try (SortMemory.Grant grant = task.takeMemory()) {
+      byte[] bytes = grant.bytes();
       List<Task.Source> sources = task.sources(bytes);
       if (!sources.isEmpty()) {
         reader.read(new RunMerge(order, bytes, task.readers(sources, bytes)));
@@ -98,7 +98,7 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
       this.context = context;
     }
 
-    SortMemory.Taken takeMemory() {
+    SortMemory.Grant takeMemory() {
       int least = LineEnds.SPARE_BYTES;
       long total = 0;
       for (SortedRun run : group.runs()) {

@@ -53,8 +53,8 @@ final class OrderCheck {
     long inputBytes = segment.offset() + segment.lengthBytes();
     int longest = (int) Math.min(limits.longestLineBytes(), inputBytes);
     int least = 2 * (longest + 1) + LineEnds.SPARE_BYTES + (int) Math.min(READ_BYTES, inputBytes);
-    try (SortMemory.Taken taken = of.take(least, least, context)) {
-      memory = taken.bytes();
+    try (SortMemory.Grant grant = of.take(least, least, context)) {
+      memory = grant.bytes();
       return check(lineBefore());
     }
   }

@@ -144,7 +144,7 @@ final class SortArguments {
       return new FloatKey(ends, range);
     }
     if (options.has('d') || options.has('i')) {
-      return new PickedTextKey(ends, range, options.has('d'), fold);
+      return new FilteredTextKey(ends, range, options.has('d'), fold);
     }
     return new TextKey(ends, range, fold);
   }

@@ -62,8 +62,8 @@ record SortCall(LineOrder order, SortLimits limits, SortMemory memory) implement
     int least = limits.leastBlockBytes(size);
     long useful = USEFUL_FACTOR * size + USEFUL_BYTES;
     List<SortedPart> runs = new ArrayList<>();
-    try (SortMemory.Taken taken = memory.take(least, useful, context)) {
-      LineBlock block = new LineBlock(taken.bytes(), order, limits.longestLineBytes(), input);
+    try (SortMemory.Grant grant = memory.take(least, useful, context)) {
+      LineBlock block = new LineBlock(grant.bytes(), order, limits.longestLineBytes(), input);
       while (block.next()) {
         Entries entries = block.entries();
         new EntrySort(entries, order, context).sort();

@@ -6,7 +6,7 @@ package dev.millrace.instructions.sort;
 ///
 /// The last word of a key is recognizable as the last, so the words of several keys can be compared
 /// as one sequence.
-sealed interface SortKey permits LineKey, TextKey, PickedTextKey, NumberKey, UnitKey, FloatKey {
+sealed interface SortKey permits LineKey, TextKey, FilteredTextKey, NumberKey, UnitKey, FloatKey {
   /// One word of the key of the line at `start`. This takes time in proportion to the length of the
   /// line.
   ///

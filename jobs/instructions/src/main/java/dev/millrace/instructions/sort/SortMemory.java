@@ -43,7 +43,7 @@ final class SortMemory {
   private static final SortMemory OF_THIS_PROCESS =
       new SortMemory(
           Math.max(Runtime.getRuntime().maxMemory() / HEAP_SHARE, SortLimits.USUAL.mergeBytes()),
-          Slots.ofThisProcess().usual());
+          Slots.ofThisProcess().defaultCount());
 
   private final long totalBytes;
   private final int shareBytes;
@@ -79,7 +79,7 @@ final class SortMemory {
   /// @param leastBytes the memory that the task needs
   /// @param usefulBytes the most that it can use
   /// @throws MillraceException CANCELLED when the task is cancelled while it waits
-  Taken take(int leastBytes, long usefulBytes, TaskContext context) {
+  Grant take(int leastBytes, long usefulBytes, TaskContext context) {
     Check.that(leastBytes <= totalBytes, "%d bytes of %d for one task", leastBytes, totalBytes);
     int size = (int) Math.max(leastBytes, Math.min(usefulBytes, shareBytes));
     Request request = new Request(size);
@@ -91,7 +91,7 @@ final class SortMemory {
       while (!granted(request)) {
         context.check();
       }
-      Taken memory = new Taken(array(size));
+      Grant memory = new Grant(array(size));
       taken = true;
       return memory;
     } finally {
@@ -195,10 +195,10 @@ final class SortMemory {
   }
 
   /// The memory granted to one task. Only the task's thread may use it.
-  final class Taken implements AutoCloseable {
+  final class Grant implements AutoCloseable {
     private byte[] bytes;
 
-    private Taken(byte[] bytes) {
+    private Grant(byte[] bytes) {
       this.bytes = bytes;
     }
 

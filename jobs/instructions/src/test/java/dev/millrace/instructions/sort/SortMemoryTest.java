@@ -39,7 +39,7 @@ final class SortMemoryTest {
 
   private final SortMemory memory = new SortMemory(1_000, 4);
 
-  private SortMemory.Taken take(int least, long useful) {
+  private SortMemory.Grant take(int least, long useful) {
     return memory.take(least, useful, new Context());
   }
 
@@ -54,10 +54,10 @@ final class SortMemoryTest {
   @Test
   void aSharesArrayIsUsedAgain() {
     byte[] first;
-    try (SortMemory.Taken taken = take(1, 10_000)) {
-      first = taken.bytes();
+    try (SortMemory.Grant grant = take(1, 10_000)) {
+      first = grant.bytes();
     }
-    SortMemory.Taken again = take(1, 10_000);
+    SortMemory.Grant again = take(1, 10_000);
     assertThat(again.bytes()).isSameAs(first);
     assertThat(take(1, 10_000).bytes()).isNotSameAs(first);
     again.close();
@@ -68,9 +68,9 @@ final class SortMemoryTest {
 
   @Test
   void aTaskWaitsUntilThereIsEnough() throws Exception {
-    SortMemory.Taken all = take(1_000, 0);
+    SortMemory.Grant all = take(1_000, 0);
     Context context = new Context();
-    CompletableFuture<SortMemory.Taken> next = new CompletableFuture<>();
+    CompletableFuture<SortMemory.Grant> next = new CompletableFuture<>();
     Thread.startVirtualThread(() -> next.complete(memory.take(600, 0, context)));
     context.waiting.await();
     assertThat(next).isNotDone();
@@ -82,16 +82,16 @@ final class SortMemoryTest {
   /// A check waits as long as other tasks have the slot, and they may need the memory.
   @Test
   void aTaskThatWaitsForItsSlotHoldsUpNoOne() throws Exception {
-    SortMemory.Taken all = take(1_000, 0);
+    SortMemory.Grant all = take(1_000, 0);
     Context context = new Context();
     context.pausing = true;
-    CompletableFuture<SortMemory.Taken> next = new CompletableFuture<>();
+    CompletableFuture<SortMemory.Grant> next = new CompletableFuture<>();
     Thread.startVirtualThread(() -> next.complete(memory.take(600, 0, context)));
     context.waiting.await();
     all.close(); // what the other waits for is kept for it
-    SortMemory.Taken rest = take(400, 0);
+    SortMemory.Grant rest = take(400, 0);
     Context third = new Context();
-    CompletableFuture<SortMemory.Taken> last = new CompletableFuture<>();
+    CompletableFuture<SortMemory.Grant> last = new CompletableFuture<>();
     Thread.startVirtualThread(() -> last.complete(memory.take(1, 0, third)));
     third.waiting.await();
     assertThat(next).isNotDone();
@@ -104,14 +104,14 @@ final class SortMemoryTest {
 
   @Test
   void whoCameFirstGetsItsMemoryFirst() throws Exception {
-    SortMemory.Taken half = take(500, 0);
-    SortMemory.Taken other = take(500, 0);
+    SortMemory.Grant half = take(500, 0);
+    SortMemory.Grant other = take(500, 0);
     Context large = new Context();
-    CompletableFuture<SortMemory.Taken> first = new CompletableFuture<>();
+    CompletableFuture<SortMemory.Grant> first = new CompletableFuture<>();
     Thread.startVirtualThread(() -> first.complete(memory.take(1_000, 0, large)));
     large.waiting.await();
     Context small = new Context();
-    CompletableFuture<SortMemory.Taken> second = new CompletableFuture<>();
+    CompletableFuture<SortMemory.Grant> second = new CompletableFuture<>();
     Thread.startVirtualThread(() -> second.complete(memory.take(1, 0, small)));
     small.waiting.await();
     half.close(); // enough for the small one, which came later
@@ -123,7 +123,7 @@ final class SortMemoryTest {
 
   @Test
   void aTaskThatWaitsCanBeCancelled() throws Exception {
-    SortMemory.Taken all = take(1_000, 0);
+    SortMemory.Grant all = take(1_000, 0);
     Context context = new Context();
     CompletableFuture<Void> next = CompletableFuture.runAsync(() -> memory.take(1, 0, context));
     context.waiting.await();
@@ -137,7 +137,7 @@ final class SortMemoryTest {
 
   @Test
   void aTaskThatIsCancelledGivesUpWhatWasKeptForIt() throws Exception {
-    SortMemory.Taken all = take(1_000, 0);
+    SortMemory.Grant all = take(1_000, 0);
     Context context = new Context();
     context.pausing = true;
     context.cancelled = true;

@@ -2,9 +2,9 @@ package dev.millrace.sql.csv;
 
 import dev.millrace.sql.Answers.Question;
 import dev.millrace.sql.SqlQuotes;
+import dev.millrace.tables.AmbiguousFileException;
 import dev.millrace.tables.DateOrder;
 import dev.millrace.tables.DateText;
-import dev.millrace.tables.OpenDoubts;
 import dev.millrace.tables.Rows;
 import dev.millrace.tables.TimeFormat;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ final class ColumnSurvey {
   private long values;
   private long texts;
   private long firstTextLine;
-  private String marker = "";
+  private String nullMarker = "";
   private boolean filled = true;
   private boolean isoDates = true;
   private boolean shortYears;
@@ -70,7 +70,7 @@ final class ColumnSurvey {
     if (cell.isEmpty()) {
       filled = false;
     } else if (Cells.isMissing(cell)) {
-      marker = cell;
+      nullMarker = cell;
     } else if (texts < ENOUGH_TEXTS) {
       CellType found = typeOf(line, cell);
       type = type.and(found);
@@ -168,8 +168,8 @@ final class ColumnSurvey {
   }
 
   private ColumnFormat numbers(NumberSurvey.Marks others) {
-    if (numbers.whyCodes().isPresent()) {
-      return text(numbers.whyCodes().get());
+    if (numbers.reasonToKeepAsText().isPresent()) {
+      return text(numbers.reasonToKeepAsText().get());
     }
     if (file.isWorkbook()
         && (numbersAsTexts || numbers.hasGroups('.') || !numbers.type('.').numeric())) {
@@ -182,7 +182,7 @@ final class ColumnSurvey {
                 .map(word -> word.equals("comma") ? ',' : '.')
                 .or(() -> numbers.mark(others));
     if (mark.isEmpty()) {
-      return doubted(CellType.DOUBLE, numbers.question(), "decimal=point or decimal=comma");
+      return withQuestion(CellType.DOUBLE, numbers.question(), "decimal=point or decimal=comma");
     }
     char chosen = mark.get();
     if (!numbers.type(chosen).numeric()) {
@@ -216,14 +216,14 @@ final class ColumnSurvey {
     try {
       chosen =
           answer.flatMap(TimeFormat::of).orElseGet(() -> order.decide(file.name(), assumed::add));
-    } catch (OpenDoubts e) {
-      return doubted(
+    } catch (AmbiguousFileException e) {
+      return withQuestion(
           type,
-          e.doubts().getFirst().question(),
+          e.questions().getFirst().question(),
           "dates=day-first, dates=month-first or dates=text");
     }
     if (!assumed.isEmpty()) {
-      return doubted(
+      return withQuestion(
           type,
           "its years have two digits, and may come first or last",
           "dates=" + chosen.word() + ", dates=year-first or dates=text");
@@ -258,8 +258,8 @@ final class ColumnSurvey {
           "spaces or quotes around some cells stay, as in line %s: trim() removes spaces"
               .formatted(paddedLine));
     }
-    if (!text && !marker.isEmpty()) {
-      notes.add("'" + marker + "' is read as NULL");
+    if (!text && !nullMarker.isEmpty()) {
+      notes.add("'" + nullMarker + "' is read as NULL");
     }
     return new ColumnFormat(
         found,
@@ -273,7 +273,7 @@ final class ColumnSurvey {
         List.copyOf(notes));
   }
 
-  private ColumnFormat doubted(CellType likely, String question, String answers) {
+  private ColumnFormat withQuestion(CellType likely, String question, String answers) {
     return new ColumnFormat(
         likely,
         '.',
@@ -282,7 +282,8 @@ final class ColumnSurvey {
         filled,
         false,
         numbers.hasLongIntegers(),
-        Optional.ofNullable(file.doubt("column " + name + ": " + question, answers).getMessage()),
+        Optional.ofNullable(
+            file.ambiguityError("column " + name + ": " + question, answers).getMessage()),
         List.of());
   }
 }

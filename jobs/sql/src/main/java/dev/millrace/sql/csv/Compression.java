@@ -18,7 +18,7 @@ public final class Compression {
   /// Decompresses a zstd file to its end to verify it, because DuckDB treats a truncated file as
   /// complete.
   ///
-  /// @throws BadRecording if the file is damaged
+  /// @throws UnreadableTableException if the file is damaged
   public static void requireWhole(Source file, Engine engine) {
     if (!TableFile.isZstd(file)) {
       return;

@@ -4,15 +4,15 @@ import static java.util.stream.Collectors.joining;
 
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.Answers.Question;
-import dev.millrace.tables.BadRecording;
+import dev.millrace.tables.AmbiguousFileException;
 import dev.millrace.tables.Dialect;
-import dev.millrace.tables.Doubt;
-import dev.millrace.tables.OpenDoubts;
+import dev.millrace.tables.FormatQuestion;
 import dev.millrace.tables.Rows;
 import dev.millrace.tables.Source;
 import dev.millrace.tables.TableFile;
 import dev.millrace.tables.TableHead;
 import dev.millrace.tables.TableStart;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -24,8 +24,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /// Reads the header and rows of one delimited text file or workbook. No data row is skipped unless
-/// the user's answers request it. Any ambiguity is reported as a [BadRecording] that contains a
-/// question. Not thread-safe.
+/// the user's answers request it. Any ambiguity is reported as an [UnreadableTableException] that
+/// contains a question. Not thread-safe.
 final class CsvFile {
   /// Matches the garbled text that results from decoding Cyrillic, Greek, East Asian or Polish
   /// words as Windows-1252.
@@ -95,11 +95,11 @@ final class CsvFile {
   private TableHead head(Dialect stated, Runnable check) throws IOException {
     try {
       return TableHead.of(source, stated, check);
-    } catch (OpenDoubts e) {
-      throw doubt(
+    } catch (AmbiguousFileException e) {
+      throw ambiguityError(
           "several sheets have rows",
-          e.doubts().getFirst().choices().stream()
-              .map(sheet -> Doubt.quoted("sheet=" + sheet.value()))
+          e.questions().getFirst().choices().stream()
+              .map(sheet -> FormatQuestion.quoted("sheet=" + sheet.value()))
               .collect(joining(" or ")));
     }
   }
@@ -107,7 +107,7 @@ final class CsvFile {
   private void noteEncoding(List<Rows.Line> head) {
     for (Rows.Line row : head) {
       if (GARBLED.matcher(row.text()).find()) {
-        throw doubt(
+        throw ambiguityError(
             "it is not UTF-8, and its encoding can't be determined from line " + row.number(),
             ENCODINGS);
       }
@@ -123,7 +123,7 @@ final class CsvFile {
   private boolean skipsUnits(Rows.Line row) {
     return answer(Question.UNITS)
         .orElseThrow(() ->
-            doubt(
+            ambiguityError(
                 "line " + row.number() + " looks like units or a second header",
                 "units=skip, units=keep (it is data) or header=" + row.number()))
         .equals("skip");
@@ -168,7 +168,7 @@ final class CsvFile {
     if (width > 1 && header.written().equals(cells)) {
       notes.add("repeated header rows are skipped");
     } else if (cells.size() > width && TableStart.filledWidth(cells) > width) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           name(),
           misfit(row),
           "put quotes around cells that contain the separator, or add --answer header=LINE or separator=CHARACTER");
@@ -176,7 +176,7 @@ final class CsvFile {
       sink.accept(row);
     } else if (answer(Question.SHORT_ROWS)
         .orElseThrow(() ->
-            doubt(
+            ambiguityError(
                 misfit(row),
                 "short-rows=skip (leave such rows out) or short-rows=fill (their last cells are NULL)"))
         .equals("fill")) {
@@ -196,7 +196,7 @@ final class CsvFile {
     }
     String text = row.text();
     if (text.indexOf('\uFFFD') >= 0 && answer(Question.ENCODING).isEmpty()) {
-      throw doubt(
+      throw ambiguityError(
           "line %s has a character that is not valid in the encoding of the first lines"
               .formatted(row.number()),
           ENCODINGS);
@@ -206,7 +206,7 @@ final class CsvFile {
             && row.cells().getFirst().equals(text)
             && (text.startsWith("\"") || text.contains(separator()));
     if (unsplit || text.length() >= Rows.Bounds.FREE_TEXT.chars()) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           name(),
           "line %s has a misplaced quote, or begins a row of more than 100,000 lines or 4 million characters"
               .formatted(row.number()),
@@ -259,7 +259,7 @@ final class CsvFile {
     return answers.to(question, source.name());
   }
 
-  BadRecording doubt(String question, String choices) {
-    return new BadRecording(name(), question, "add --answer " + choices);
+  UnreadableTableException ambiguityError(String question, String choices) {
+    return new UnreadableTableException(name(), question, "add --answer " + choices);
   }
 }

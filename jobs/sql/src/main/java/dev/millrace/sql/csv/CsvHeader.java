@@ -3,10 +3,10 @@ package dev.millrace.sql.csv;
 import static dev.millrace.tables.TableStart.filledWidth;
 
 import dev.millrace.sql.Answers;
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Rows;
 import dev.millrace.tables.TableHead;
 import dev.millrace.tables.TableStart;
+import dev.millrace.tables.UnreadableTableException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -38,7 +38,7 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
                   .filter(row -> row.number() == Long.parseLong(answer.get()))
                   .findFirst()
                   .orElseThrow(() ->
-                      file.doubt(
+                      file.ambiguityError(
                           "no row begins in line " + answer.get(),
                           "header=LINE with another line")),
               rows);
@@ -55,7 +55,7 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
     Optional<Rows.Line> rival = earlierHeader(first, rows);
     if (rival.isPresent()) {
       long line = rival.get().number();
-      throw file.doubt(
+      throw file.ambiguityError(
           "line " + line + " may be the header or a title",
           "header=" + line + " or header=" + first.number());
     }
@@ -66,7 +66,7 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
     if (head.beginsWithData()) {
       return none(file, rows);
     }
-    throw file.doubt(
+    throw file.ambiguityError(
         "line " + first.number() + " may be the header or a row of data",
         "header=" + first.number() + " or header=none");
   }
@@ -168,7 +168,7 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
             && (file.separator().equals(",") ? quoted && counted : matrix || (quoted && counted));
     Optional<String> answer = file.answer(Answers.Question.ROW_NAMES);
     if (answer.isEmpty() && !proven) {
-      throw file.doubt(
+      throw file.ambiguityError(
           "line " + header.number() + " has one cell fewer than the rows below it",
           "row-names=yes (the first column has no name), row-names=no (the last has none) or header="
               + data.getFirst().number());
@@ -210,7 +210,7 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
 
   private static List<String> distinct(CsvFile file, List<String> cells) {
     if (cells.size() > MAX_COLUMNS) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           file.name(), "it has more than 4,096 columns", "remove those that are not needed");
     }
     Set<String> taken = new HashSet<>();

@@ -13,8 +13,8 @@ import dev.millrace.sql.SqlQuotes;
 import dev.millrace.sql.StoredName;
 import dev.millrace.sql.TypeConflict;
 import dev.millrace.sql.engine.Engine;
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -76,12 +76,12 @@ public final class CsvTable {
   /// Surveys a file, adds it to the table, and returns its column names.
   ///
   /// @param sampling whether the types of a large file may be inferred from its first rows
-  /// @throws BadRecording if the file is ambiguous
+  /// @throws UnreadableTableException if the file is ambiguous
   public List<String> add(Source source, boolean sampling) throws IOException {
     FileSurvey survey = survey(source, sampling);
     surveyedColumns += survey.columns().size();
     if (surveyedColumns > MAX_COLUMNS) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           source.name(),
           "the files up to this one have more than 400,000 columns together",
           "specify fewer files");
@@ -105,7 +105,7 @@ public final class CsvTable {
     if (survey.whole()) {
       return survey;
     }
-    if (!DirectScan.suits(survey)) {
+    if (!DirectScan.isApplicable(survey)) {
       return survey(source, false);
     }
     Compression.requireWhole(source, engine);
@@ -132,7 +132,8 @@ public final class CsvTable {
       FileSurvey survey =
           files
               .get(i)
-              .among((key, separator) -> proven.getOrDefault(List.of(key, separator), Set.of()));
+              .resolvedAgainst(
+                  (key, separator) -> proven.getOrDefault(List.of(key, separator), Set.of()));
       boolean unsuited =
           !survey.whole() && !survey.columns().stream().allMatch(ColumnFormat::plain);
       files.set(i, unsuited ? survey(survey.file().source(), false) : survey);
@@ -209,7 +210,7 @@ public final class CsvTable {
   }
 
   /// The lower-case names of the ambiguous columns, which raise a question when a query reads them.
-  public Set<String> doubted() {
+  public Set<String> ambiguousColumns() {
     return columns.values().stream()
         .filter(column -> column.doubt().isPresent())
         .map(column -> column.name().toLowerCase(Locale.ROOT))
@@ -223,7 +224,7 @@ public final class CsvTable {
             .doubt()
             .map(doubt ->
                 "(CASE WHEN %s IS NOT NULL THEN %s END)::%s"
-                    .formatted(cell, SqlQuotes.ask(doubt), column.type().sql()))
+                    .formatted(cell, SqlQuotes.raiseQuestion(doubt), column.type().sql()))
             .orElse(cell)
         + " AS "
         + SqlQuotes.identifier(column.name());
@@ -260,7 +261,7 @@ public final class CsvTable {
                     ? ""
                     : survey.columns().get(at).convert(line.written(at), all.get(i).sentAs());
             if (cell == null) {
-              throw file.doubt(
+              throw file.ambiguityError(
                   "line %s has '%s', which is not a date in the order %s"
                       .formatted(
                           line.number(),
@@ -277,7 +278,7 @@ public final class CsvTable {
 
   /// Whether surveying all rows, instead of a sample, might avoid this failure or produce a better
   /// error message.
-  public boolean mayExplain(Engine.Failure failure) {
+  public boolean mayNeedFullScan(Engine.Failure failure) {
     // house: DuckDB gives only words, from a process without a locale
     String message = String.valueOf(failure.getMessage());
     boolean untyped =

@@ -36,7 +36,7 @@ final class DirectScan {
   private DirectScan() {}
 
   /// Whether a file's first rows indicate that a direct scan will succeed.
-  static boolean suits(FileSurvey survey) throws IOException {
+  static boolean isApplicable(FileSurvey survey) throws IOException {
     CsvFile file = survey.file();
     return file.separator().matches("[,;|\t]")
         && file.header().lastLine() <= 1

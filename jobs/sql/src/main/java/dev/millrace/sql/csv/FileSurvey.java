@@ -49,7 +49,7 @@ record FileSurvey(
             file.header().names().stream().map(name -> new ColumnSurvey(file, name)).toList());
     boolean whole = file.read(mostRows, rows, check);
     if (whole && rows.endsWithFooter() && file.answer(Answers.Question.FOOTER).isEmpty()) {
-      throw file.doubt(
+      throw file.ambiguityError(
           "the last row, in line " + rows.lastLine + ", looks like a total or a footer",
           "footer=1 (leave one row out) or footer=0 (it is data)");
     }
@@ -77,7 +77,7 @@ record FileSurvey(
   ///
   /// @param proven takes a column key and a separator, and returns the unambiguous decimal marks of
   ///   that column in the files with that separator. An empty separator means all files
-  FileSurvey among(BiFunction<String, String, Set<Character>> proven) {
+  FileSurvey resolvedAgainst(BiFunction<String, String, Set<Character>> proven) {
     List<ColumnFormat> decided = new ArrayList<>(columns);
     Set<Character> inFile = Set.copyOf(marks.values());
     unclear.forEach((at, column) ->

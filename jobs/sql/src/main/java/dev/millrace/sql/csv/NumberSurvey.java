@@ -91,7 +91,7 @@ final class NumberSurvey {
 
   /// Returns a reason to treat these integers as codes, such as telephone numbers, addresses or
   /// lists. This applies only if nothing in the column indicates a quantity.
-  Optional<String> whyCodes() {
+  Optional<String> reasonToKeepAsText() {
     if (withPoint == CellType.DOUBLE || withComma == CellType.DOUBLE) {
       return Optional.empty();
     }
@@ -106,7 +106,7 @@ final class NumberSurvey {
   /// Returns the decimal mark if only one fits all cells. A comma is not accepted in a
   /// comma-separated file, where `"1,3"` may be a list.
   Optional<Character> provenMark() {
-    if (withPoint.numeric() == withComma.numeric() || whyCodes().isPresent()) {
+    if (withPoint.numeric() == withComma.numeric() || reasonToKeepAsText().isPresent()) {
       return Optional.empty();
     }
     if (withPoint.numeric()) {

@@ -30,7 +30,7 @@ public final class Engine {
   /// The maximum length of a string in a response, in characters.
   public static final int MAX_CHARS = EngineMain.MAX_CHARS;
 
-  private static final int MAX_ANSWER_BYTES = 1 << 20;
+  private static final int MAX_RESPONSE_BYTES = 1 << 20;
   private static final int BUFFER_BYTES = 1 << 16;
 
   /// Thrown when the engine rejects a request. It carries the engine's error message.
@@ -46,12 +46,12 @@ public final class Engine {
   }
 
   private final DataOutputStream requests;
-  private final DataInputStream answers;
-  private int answerBytes;
+  private final DataInputStream responses;
+  private int responseBytes;
 
   public Engine(OutputStream stdin, InputStream stdout) {
     requests = new DataOutputStream(new BufferedOutputStream(stdin, BUFFER_BYTES));
-    answers = new DataInputStream(new BufferedInputStream(stdout, BUFFER_BYTES));
+    responses = new DataInputStream(new BufferedInputStream(stdout, BUFFER_BYTES));
   }
 
   /// Permanently restricts DuckDB's file access to the inputs and the scratch folder.
@@ -75,7 +75,7 @@ public final class Engine {
 
   public void execute(String statement) throws IOException {
     request(EngineMain.EXECUTE, statement);
-    answer();
+    response();
   }
 
   /// Sets the variable of a parameter.
@@ -93,20 +93,20 @@ public final class Engine {
     String text = list ? "?::VARCHAR::JSON::VARCHAR[]" : "?::VARCHAR";
     request(EngineMain.BIND, set + text + "::" + parameter.type());
     writeText(parameter.value().get());
-    answer();
+    response();
   }
 
   /// The columns of a table, or of a query in parentheses.
   public List<Column> describe(String table) throws IOException {
     request(EngineMain.EXECUTE, "DESCRIBE FROM " + table);
-    return answer();
+    return response();
   }
 
   /// Runs a query with a small result, and returns the first two cells of each row. The query must
   /// begin with `SELECT` or `EXPLAIN`. Cells are truncated to [#MAX_CHARS].
   public List<Map.Entry<String, String>> pairs(String query) throws IOException {
     request(EngineMain.EXECUTE, query);
-    return answer().stream().map(row -> Map.entry(row.name(), row.type())).toList();
+    return response().stream().map(row -> Map.entry(row.name(), row.type())).toList();
   }
 
   /// Creates a file under [#SCRATCH].
@@ -123,7 +123,7 @@ public final class Engine {
           }
         });
     requests.writeInt(0);
-    answer();
+    response();
   }
 
   /// Copies a file under [#SCRATCH] to `sink`.
@@ -131,9 +131,9 @@ public final class Engine {
     request(EngineMain.READ, path);
     requests.flush();
     byte[] buffer = new byte[BUFFER_BYTES];
-    for (long left = answers.readLong(); left > 0; left -= BUFFER_BYTES) {
+    for (long left = responses.readLong(); left > 0; left -= BUFFER_BYTES) {
       int length = (int) Math.min(left, BUFFER_BYTES);
-      answers.readFully(buffer, 0, length);
+      responses.readFully(buffer, 0, length);
       sink.write(buffer, 0, length);
     }
   }
@@ -149,11 +149,11 @@ public final class Engine {
     requests.write(bytes);
   }
 
-  private List<Column> answer() throws IOException {
+  private List<Column> response() throws IOException {
     requests.flush();
-    answerBytes = 0;
+    responseBytes = 0;
     List<Column> columns = new ArrayList<>();
-    for (int kind = answers.readByte(); kind != EngineMain.DONE; kind = answers.readByte()) {
+    for (int kind = responses.readByte(); kind != EngineMain.DONE; kind = responses.readByte()) {
       switch (kind) {
         case EngineMain.ROW -> columns.add(new Column(readText(), readText()));
         case EngineMain.FAILED -> throw new Failure(readText());
@@ -164,13 +164,13 @@ public final class Engine {
   }
 
   private String readText() throws IOException {
-    int length = answers.readInt();
-    if (length < 0 || length > MAX_ANSWER_BYTES - answerBytes) {
+    int length = responses.readInt();
+    if (length < 0 || length > MAX_RESPONSE_BYTES - responseBytes) {
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
           "sql: the names and types of a table's columns have more than 1 MiB: select fewer columns");
     }
-    answerBytes += Integer.BYTES + length;
-    return new String(answers.readNBytes(length), UTF_8);
+    responseBytes += Integer.BYTES + length;
+    return new String(responses.readNBytes(length), UTF_8);
   }
 }

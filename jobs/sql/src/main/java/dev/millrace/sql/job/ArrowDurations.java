@@ -3,8 +3,8 @@ package dev.millrace.sql.job;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.UnreadableTableException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Base64;
@@ -71,10 +71,10 @@ final class ArrowDurations {
         shift += 7;
       } while (footer.charAt(at++) > 0x7f);
       return new ArrowDurations(
-              little(Base64.getDecoder().decode(footer.substring(at, at + length))))
+              littleEndian(Base64.getDecoder().decode(footer.substring(at, at + length))))
           .read();
     } catch (IndexOutOfBoundsException | IllegalArgumentException _) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           file.name(),
           "its Arrow schema is damaged",
           "export it again, or read it unchecked with read_parquet(['mr://…'])");
@@ -87,11 +87,12 @@ final class ArrowDurations {
       return "";
     }
     int length =
-        Math.clamp(Math.min(end, little(file.bytes(end, Integer.BYTES)).getInt()), 0, FOOTER_BYTES);
+        Math.clamp(
+            Math.min(end, littleEndian(file.bytes(end, Integer.BYTES)).getInt()), 0, FOOTER_BYTES);
     return new String(file.bytes(end - length, length), ISO_8859_1);
   }
 
-  private static ByteBuffer little(byte[] bytes) {
+  private static ByteBuffer littleEndian(byte[] bytes) {
     return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
   }
 

@@ -14,9 +14,9 @@ import dev.millrace.sql.Column;
 import dev.millrace.sql.SqlQuotes;
 import dev.millrace.sql.StoredName;
 import dev.millrace.sql.engine.Engine;
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Source;
 import dev.millrace.tables.TableFile;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -82,7 +82,7 @@ final class DeltaLog {
   /// Filters out the log files, and the data files that are not in their table's current version.
   /// If no rows remain and no log has a schema, one replaced file is kept to supply the columns.
   ///
-  /// @throws BadRecording if a log uses features that this class does not support
+  /// @throws UnreadableTableException if a log uses features that this class does not support
   List<Source> currentFiles(List<Source> files) throws IOException {
     List<Source> current = new ArrayList<>(files);
     // An outer table comes first, and leaves out any table in its folder, as other readers do.
@@ -151,7 +151,7 @@ final class DeltaLog {
     }
     String first = files.getFirst().name();
     if (!wholeHistory && !table.isAnswered(first, "keep")) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           first,
           "it is in the folder of a Delta table, whose cleaned log doesn't say whether it holds deleted rows",
           "query the table's whole folder, or add --answer file=keep (read these files as they are)");
@@ -179,7 +179,7 @@ final class DeltaLog {
           } else if (table.name().selects(label)
               && label.startsWith(part)
               && !table.isAnswered(label, "skip")) {
-            throw new BadRecording(
+            throw new UnreadableTableException(
                 label,
                 "the Delta log lists it, but it is not among the input files",
                 "specify the table's whole folder, or store the file again");
@@ -254,7 +254,7 @@ final class DeltaLog {
       if (!partitioned.contains(name)) {
         columns.putIfAbsent(name, type);
       } else if (!partitions.computeIfAbsent(name, _ -> type).equals(type)) {
-        throw new BadRecording(
+        throw new UnreadableTableException(
             root,
             "another Delta table gives its column " + name + " another type",
             "query each table separately");
@@ -306,7 +306,7 @@ final class DeltaLog {
         .filter(file -> file.name().equals(label))
         .findFirst()
         .orElseThrow(() ->
-            new BadRecording(
+            new UnreadableTableException(
                 label, "this part of a Delta checkpoint is missing", "store the file again"));
   }
 
@@ -348,8 +348,8 @@ final class DeltaLog {
     }
   }
 
-  static BadRecording unreadable(String what, String why) {
-    return new BadRecording(
+  static UnreadableTableException unreadable(String what, String why) {
+    return new UnreadableTableException(
         what,
         why,
         "read the table with Spark (docs/spark.md), or name its current files one by one");

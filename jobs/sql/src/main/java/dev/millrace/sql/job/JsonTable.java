@@ -200,7 +200,7 @@ final class JsonTable {
     SqlType.Rewrite asking =
         (path, _, value) ->
             rounded.contains(path) && !asText
-                ? TablePart.asking(
+                ? TablePart.valueOrQuestion(
                     value + " IS NOT NULL",
                     TypeConflict.DIGITS.question(first, SqlType.shown(path)),
                     value)

@@ -33,7 +33,7 @@ final class LikelyCopies {
   private LikelyCopies() {}
 
   /// Returns a map from the label of each likely copy to the label of its original.
-  static Map<String, String> among(List<Source> files) {
+  static Map<String, String> find(List<Source> files) {
     Map<String, String> originals = new TreeMap<>();
     Map<String, Source> byStem = new HashMap<>();
     Map<String, Source> byName = new HashMap<>();

@@ -154,7 +154,7 @@ final class ParquetTable {
     if (perSecond <= MICROS_PER_SECOND) {
       return "to_microseconds(%s * %s)".formatted(value, MICROS_PER_SECOND / perSecond);
     }
-    return TablePart.asking(
+    return TablePart.valueOrQuestion(
         answer.isEmpty() ? value + " % 1000 <> 0" : "false",
         "%s: column %s: an interval can't hold its nanoseconds: add --answer durations=seconds (read numbers) or durations=intervals (cut them)"
             .formatted(file, SqlType.shown(path)),

@@ -10,7 +10,7 @@ import dev.millrace.sql.QueryText;
 import dev.millrace.sql.SqlQuotes;
 import dev.millrace.sql.StoredName;
 import dev.millrace.sql.engine.Engine;
-import dev.millrace.tables.BadRecording;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -55,7 +55,7 @@ final class QueryRun {
       }
     } catch (Engine.Failure e) {
       throw EngineErrors.explain(e, query.sql());
-    } catch (BadRecording e) {
+    } catch (UnreadableTableException e) {
       throw new MillraceException(ErrorCode.BAD_INPUT, String.valueOf(e.getMessage()), e);
     } catch (UncheckedIOException e) {
       throw new IOException(e);
@@ -73,7 +73,7 @@ final class QueryRun {
     } catch (Engine.Failure e) {
       if (hidesFilename && !views.withFilename().isEmpty() && EngineErrors.missesFilename(e)) {
         hidesFilename = false;
-      } else if (sampling && views.mayExplain(e)) {
+      } else if (sampling && views.mayNeedFullScan(e)) {
         sampling = false;
       } else {
         throw e;

@@ -88,7 +88,7 @@ final class RenamedColumns {
         mixed.entrySet().stream()
             .map(it -> {
               String column = SqlQuotes.identifier(it.getKey());
-              return TablePart.asking(column + " IS NOT NULL", it.getValue(), column)
+              return TablePart.valueOrQuestion(column + " IS NOT NULL", it.getValue(), column)
                   + " AS "
                   + column;
             })

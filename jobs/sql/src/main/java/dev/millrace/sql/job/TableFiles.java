@@ -7,9 +7,9 @@ import static java.util.stream.Collectors.toSet;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.StoredName;
-import dev.millrace.tables.BadRecording;
-import dev.millrace.tables.Doubt;
+import dev.millrace.tables.FormatQuestion;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,9 +45,9 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
   /// Returns the files that contain the table's rows. There is at least one, unless the table is an
   /// empty Delta table.
   ///
-  /// @throws BadRecording if there are no such files, or if it can't be determined which files are
-  ///   current
-  List<Source> among(List<Source> found, DeltaLog delta) throws IOException {
+  /// @throws UnreadableTableException if there are no such files, or if it can't be determined
+  ///   which files are current
+  List<Source> dataFiles(List<Source> found, DeltaLog delta) throws IOException {
     List<Source> files = new ArrayList<>(found);
     leaveOut(files, file -> isAnswered(file.name(), "skip"), "you chose to skip it");
     // A query may ask for a log itself.
@@ -73,8 +73,8 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
     }
     if (files.isEmpty()) {
       throw temporary.isEmpty()
-          ? new BadRecording(name.text(), "it is empty", "export it again")
-          : new BadRecording(
+          ? new UnreadableTableException(name.text(), "it is empty", "export it again")
+          : new UnreadableTableException(
               temporary.getFirst(), "its name is hidden or temporary", "name it in full");
     }
     return files;
@@ -127,7 +127,7 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
               long common = names.stream().filter(usual.getValue()::contains).count();
               if (common * 2 <= Math.min(names.size(), usual.getValue().size())
                   && !isAnswered(label, "keep")) {
-                throw new BadRecording(
+                throw new UnreadableTableException(
                     label,
                     "its columns differ from those of "
                         + usual.getKey()
@@ -141,10 +141,10 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
   /// Asks the user about any file that may be a copy of another, since its rows would be counted
   /// twice.
   void requireNoCopies(List<Source> files) {
-    LikelyCopies.among(files)
+    LikelyCopies.find(files)
         .forEach((copy, original) -> {
           if (!isAnswered(copy, "keep")) {
-            throw new BadRecording(
+            throw new UnreadableTableException(
                 copy,
                 "it may be a copy of " + original + ", whose rows would count twice",
                 "select files with a pattern, or %s or file=keep (combine all files)"
@@ -155,6 +155,8 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
 
   /// Returns the advice that tells the user how to skip a file.
   static String skipping(String label) {
-    return "add --answer " + Doubt.quoted(KeyPaths.name(label) + ":file=skip") + " (leave it out)";
+    return "add --answer "
+        + FormatQuestion.quoted(KeyPaths.name(label) + ":file=skip")
+        + " (leave it out)";
   }
 }

@@ -42,7 +42,8 @@ record TablePart(String file, String select, Set<String> doubted) {
 
   /// Returns an expression that yields `value`, or stops the query with a question if `condition`
   /// holds. An ambiguity therefore stops only the queries that use its column.
-  static String asking(String condition, String question, String value) {
-    return "CASE WHEN %s THEN %s ELSE %s END".formatted(condition, SqlQuotes.ask(question), value);
+  static String valueOrQuestion(String condition, String question, String value) {
+    return "CASE WHEN %s THEN %s ELSE %s END"
+        .formatted(condition, SqlQuotes.raiseQuestion(question), value);
   }
 }

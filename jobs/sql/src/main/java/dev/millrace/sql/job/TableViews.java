@@ -14,8 +14,8 @@ import dev.millrace.sql.StoredName;
 import dev.millrace.sql.TypeConflict;
 import dev.millrace.sql.csv.CsvTable;
 import dev.millrace.sql.engine.Engine;
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -57,7 +57,7 @@ final class TableViews {
   ///
   /// @param inputs all inputs of the job, including the logs of Delta tables
   /// @param wantsFilename whether to add a `filename` column, unless the files already have one
-  /// @throws BadRecording if the files are ambiguous
+  /// @throws UnreadableTableException if the files are ambiguous
   void create(
       StoredName name,
       List<Source> found,
@@ -67,7 +67,7 @@ final class TableViews {
     List<String> own = new ArrayList<>();
     var choice = new TableFiles(name, answers, own::add);
     var delta = new DeltaLog(choice, inputs, new DeltaCheckpoints(engine)::asJson);
-    List<Source> files = choice.among(found, delta);
+    List<Source> files = choice.dataFiles(found, delta);
     var folders =
         new FolderColumns(
             files.stream().map(it -> StoredName.path(it.name())).toList(), delta.partitions());
@@ -109,7 +109,7 @@ final class TableViews {
     var choice = new TableFiles(name, answers, _ -> {});
     var delta = new DeltaLog(choice, inputs, new DeltaCheckpoints(engine)::asJson);
     if (delta.currentFiles(found).size() < found.size() || delta.hasNoRows()) {
-      throw new BadRecording(
+      throw new UnreadableTableException(
           name.text(),
           "it includes files that are not in the current version of their Delta table, and read_parquet ignores the log",
           "use just the name, as in FROM " + SqlQuotes.string(name.text()));
@@ -148,8 +148,8 @@ final class TableViews {
 
   /// Whether surveying all rows, instead of a sample, might avoid this failure or produce a better
   /// error message.
-  boolean mayExplain(Engine.Failure failure) {
-    return csvTables.stream().anyMatch(table -> table.mayExplain(failure));
+  boolean mayNeedFullScan(Engine.Failure failure) {
+    return csvTables.stream().anyMatch(table -> table.mayNeedFullScan(failure));
   }
 
   /// @param listed whether a Delta log confirms that the files form one table
@@ -181,7 +181,8 @@ final class TableViews {
     if (byFormat.containsKey(FileFormat.CSV)) {
       String select = csv.select(scratch + ".csv.zst", path, types);
       parts.add(
-          new TablePart(byFormat.get(FileFormat.CSV).getFirst().name(), select, csv.doubted()));
+          new TablePart(
+              byFormat.get(FileFormat.CSV).getFirst().name(), select, csv.ambiguousColumns()));
       csv.notes(choice.name().text()).forEach(choice.notes());
     }
     if (byFormat.containsKey(FileFormat.JSON)) {
@@ -197,11 +198,11 @@ final class TableViews {
   private List<String> add(CsvTable table, Source file, boolean amongOthers) throws IOException {
     try {
       return table.add(file, sampling);
-    } catch (BadRecording e) {
+    } catch (UnreadableTableException e) {
       if (!amongOthers || file.name().matches("(?is).*\\.(?:[ct]sv|xlsx)(?:\\.\\w+)?")) {
         throw e;
       }
-      throw new BadRecording(
+      throw new UnreadableTableException(
           String.valueOf(e.getMessage()),
           "if it is not part of the table",
           TableFiles.skipping(file.name()));

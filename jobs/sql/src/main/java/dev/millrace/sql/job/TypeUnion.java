@@ -279,7 +279,7 @@ final class TypeUnion {
       String text =
           switch (choice) {
             case ASK ->
-                TablePart.asking(
+                TablePart.valueOrQuestion(
                     "strlen(%1$s::VARCHAR) <> octet_length(%1$s)".formatted(value),
                     question.apply(TypeConflict.BYTES),
                     value + "::VARCHAR");
@@ -294,17 +294,21 @@ final class TypeUnion {
     if (kind.equals(TEXT)) {
       String number = "CASE WHEN NOT %s THEN %s END".formatted(CsvTable.isMissing(value), cast);
       return asks
-          ? TablePart.asking(value + " IS NOT NULL", question.apply(TypeConflict.QUOTED), number)
+          ? TablePart.valueOrQuestion(
+              value + " IS NOT NULL", question.apply(TypeConflict.QUOTED), number)
           : number;
     }
     if (asks && isZoned(target) && !isZoned(kind)) {
-      return TablePart.asking(value + " IS NOT NULL", question.apply(TypeConflict.ZONES), cast);
+      return TablePart.valueOrQuestion(
+          value + " IS NOT NULL", question.apply(TypeConflict.ZONES), cast);
     }
     if (asks && target.endsWith(NANOS)) {
-      return TablePart.asking(overflows(value, target), question.apply(TypeConflict.RANGE), cast);
+      return TablePart.valueOrQuestion(
+          overflows(value, target), question.apply(TypeConflict.RANGE), cast);
     }
     return asks && isNumber(target)
-        ? TablePart.asking(changes(value, kind, target), question.apply(TypeConflict.DIGITS), cast)
+        ? TablePart.valueOrQuestion(
+            changes(value, kind, target), question.apply(TypeConflict.DIGITS), cast)
         : cast;
   }
 

@@ -3,8 +3,8 @@ package dev.millrace.sql.job;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.UnreadableTableException;
 import dev.millrace.testkit.FuzzTarget;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -48,6 +48,6 @@ final class ArrowDurationsFuzzTest extends FuzzTarget {
 
   @Override
   protected boolean isRefusal(Exception e) {
-    return e instanceof BadRecording;
+    return e instanceof UnreadableTableException;
   }
 }

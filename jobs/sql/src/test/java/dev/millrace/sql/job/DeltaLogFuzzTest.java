@@ -2,8 +2,8 @@ package dev.millrace.sql.job;
 
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.QueryText;
-import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.UnreadableTableException;
 import dev.millrace.testkit.FuzzTarget;
 import java.util.List;
 
@@ -35,6 +35,6 @@ final class DeltaLogFuzzTest extends FuzzTarget {
 
   @Override
   protected boolean isRefusal(Exception e) {
-    return e instanceof BadRecording;
+    return e instanceof UnreadableTableException;
   }
 }

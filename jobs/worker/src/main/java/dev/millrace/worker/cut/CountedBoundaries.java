@@ -16,14 +16,14 @@ final class CountedBoundaries implements RecordBoundaries {
   private static final long STEP_BYTES = 4 * ByteUnits.MIB;
 
   private final int headerLines;
-  private final Optional<HeaderMark> mark;
+  private final Optional<HeaderLinePrefix> linePrefix;
   private final int recordLines;
 
   /// Holds, for each input, the number of lines before some positions.
   private final Map<Integer, NavigableMap<Long, Long>> counts = new ConcurrentHashMap<>();
 
-  CountedBoundaries(int headerLines, Optional<HeaderMark> mark, int recordLines) {
-    this.mark = mark;
+  CountedBoundaries(int headerLines, Optional<HeaderLinePrefix> linePrefix, int recordLines) {
+    this.linePrefix = linePrefix;
     this.headerLines = headerLines;
     this.recordLines = recordLines;
   }
@@ -37,7 +37,8 @@ final class CountedBoundaries implements RecordBoundaries {
   @Override
   public long skip(InputBytes input, long line) {
     long next = line;
-    long first = mark.isPresent() ? linesBefore(input, mark.get().length(input)) : headerLines;
+    long first =
+        linePrefix.isPresent() ? linesBefore(input, linePrefix.get().length(input)) : headerLines;
     for (int n = Math.floorMod(first - linesBefore(input, line), recordLines); n > 0; n--) {
       next = input.lineEnd(next);
     }

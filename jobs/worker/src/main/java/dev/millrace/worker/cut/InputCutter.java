@@ -26,15 +26,17 @@ public final class InputCutter {
   private static final RecordBoundaries SDF = RecordBoundaries.afterLine("$$$$");
 
   private final Cut cut;
-  private final Optional<HeaderMark> mark;
+  private final Optional<HeaderLinePrefix> linePrefix;
 
   private final RecordBoundaries records;
 
   /// @throws MillraceException INVALID_ARGUMENT for options that don't go together
   public InputCutter(Cut cut, ProgramSettings settings) {
-    this.mark =
-        Optional.of(settings.headerPrefix()).filter(text -> !text.isEmpty()).map(HeaderMark::of);
-    if (mark.isPresent()) {
+    this.linePrefix =
+        Optional.of(settings.headerPrefix())
+            .filter(text -> !text.isEmpty())
+            .map(HeaderLinePrefix::of);
+    if (linePrefix.isPresent()) {
       checkPrefix(cut, settings);
     } else {
       checkHeader(cut, settings.keepHeader());
@@ -44,7 +46,7 @@ public final class InputCutter {
 
     this.records =
         cut.recordLines() > 0
-            ? new CountedBoundaries(cut.headerLines(), mark, cut.recordLines())
+            ? new CountedBoundaries(cut.headerLines(), linePrefix, cut.recordLines())
             : RecordBoundaries.beforeLine(cut.recordStart());
   }
 
@@ -98,7 +100,7 @@ public final class InputCutter {
     return MillraceException.invalid(what + ": " + why + ": see 'millrace help run'");
   }
 
-  /// The initial split of the input, which [#portion] then refines.
+  /// The initial split of the input, which [#slice] then refines.
   public Split split() {
     return switch (cut.unit()) {
       case LINES -> new Split.Lines();
@@ -113,11 +115,11 @@ public final class InputCutter {
 
   /// Returns the part of an input that the command receives for a segment. Uses the task's buffer,
   /// and records the input's kind in the task's counters.
-  public Portion portion(PieceInput input, Segment segment, TaskContext context) {
+  public InputSlice slice(PieceInput input, Segment segment, TaskContext context) {
     InputBytes bytes = new InputBytes(input, segment, context.buffer());
     if (cut.unit() == Cut.Unit.BYTES || cut.unit() == Cut.Unit.WHOLE) {
       boolean alone = cut.unit() == Cut.Unit.WHOLE;
-      return new Portion(
+      return new InputSlice(
           segment,
           0,
           Optional.empty(),
@@ -130,27 +132,27 @@ public final class InputCutter {
       return ofText(segment, bytes, Optional.empty(), Optional.empty());
     }
     InputKind kind = kind(segment, bytes);
-    Portion portion = portion(segment, bytes, kind);
+    InputSlice slice = slice(segment, bytes, kind);
     if (segment.offset() == 0) {
-      told(segment, portion, bytes).ifPresent(found -> context.add(found.counter(), 1));
+      kindToReport(segment, slice, bytes).ifPresent(found -> context.add(found.counter(), 1));
       if (kind == InputKind.CSV
-          && !bytes.endsAt(portion.segment().lengthBytes())
+          && !bytes.endsAt(slice.segment().lengthBytes())
           && KindDetector.escapesQuotes(bytes)) {
         context.add(RunNotes.ESCAPED_QUOTES, 1);
       }
     }
-    return portion;
+    return slice;
   }
 
   /// Returns the mark that identifies header lines in a command's output under `--header-prefix`.
   /// If the input is SAM, or binary data such as BAM, `@` marks only SAM header lines.
-  public HeaderMark outputMark(PieceInput input, Segment segment, TaskContext context) {
-    HeaderMark given = mark.orElseThrow();
-    if (!given.prefix().equals(HeaderMark.SAM.prefix())) {
+  public HeaderLinePrefix outputMark(PieceInput input, Segment segment, TaskContext context) {
+    HeaderLinePrefix given = linePrefix.orElseThrow();
+    if (!given.prefix().equals(HeaderLinePrefix.SAM.prefix())) {
       return given;
     }
     InputKind kind = KindDetector.of(new InputBytes(input, segment, context.buffer()), false);
-    return kind == InputKind.SAM || !kind.text() ? HeaderMark.SAM : given;
+    return kind == InputKind.SAM || !kind.text() ? HeaderLinePrefix.SAM : given;
   }
 
   private InputKind kind(Segment segment, InputBytes bytes) {
@@ -168,7 +170,7 @@ public final class InputCutter {
     };
   }
 
-  private Portion portion(Segment segment, InputBytes bytes, InputKind kind) {
+  private InputSlice slice(Segment segment, InputBytes bytes, InputKind kind) {
     return switch (kind) {
       case LINES ->
           moved(
@@ -186,12 +188,12 @@ public final class InputCutter {
     };
   }
 
-  private Portion moved(
+  private InputSlice moved(
       Segment segment, InputBytes bytes, InputKind kind, RecordBoundaries boundaries) {
     return ofText(boundaries.move(segment, bytes), bytes, Optional.of(kind), Optional.empty());
   }
 
-  private Portion rows(Segment segment, InputBytes bytes) {
+  private InputSlice rows(Segment segment, InputBytes bytes) {
     CsvBoundaries.Rows rows = CsvBoundaries.move(segment, bytes);
     Optional<RowCheck> check =
         rows.certain()
@@ -200,29 +202,29 @@ public final class InputCutter {
     return ofText(rows.segment(), bytes, Optional.of(InputKind.CSV), check);
   }
 
-  private Portion ofText(
+  private InputSlice ofText(
       Segment records, InputBytes bytes, Optional<InputKind> kind, Optional<RowCheck> check) {
     Segment segment =
-        mark.isPresent() && cut.unit() != Cut.Unit.RECORDS
-            ? mark.get().unmarkedLines().move(records, bytes)
+        linePrefix.isPresent() && cut.unit() != Cut.Unit.RECORDS
+            ? linePrefix.get().unmarkedLines().move(records, bytes)
             : records;
     int header = headerBytes(segment, bytes, kind);
     boolean headed = cut.headerLines() > 0 || header > 0;
     boolean hasRecords = segment.lengthBytes() > Math.max(0, header - segment.offset());
     boolean onlyHeader = headed && segment.offset() == 0 && bytes.at(header) == InputBytes.END;
-    return new Portion(segment, header, kind, true, headed, hasRecords || onlyHeader, check);
+    return new InputSlice(segment, header, kind, true, headed, hasRecords || onlyHeader, check);
   }
 
   private int headerBytes(Segment segment, InputBytes bytes, Optional<InputKind> kind) {
-    if (mark.isPresent()) {
-      return mark.get().length(bytes);
+    if (linePrefix.isPresent()) {
+      return linePrefix.get().length(bytes);
     }
     if (cut.headerLines() == 0) {
       return cut.unit() == Cut.Unit.AUTO
-          ? HeaderMark.ofFormat(bytes).map(format -> format.length(bytes)).orElse(0)
+          ? HeaderLinePrefix.ofFormat(bytes).map(format -> format.length(bytes)).orElse(0)
           : 0;
     }
-    Optional<HeaderMark> format = HeaderMark.ofFormat(bytes);
+    Optional<HeaderLinePrefix> format = HeaderLinePrefix.ofFormat(bytes);
     int counted =
         new HeaderScanner(cut.headerLines(), kind.equals(Optional.of(InputKind.CSV))).length(bytes);
     if (segment.offset() > 0 && format.isPresent() && format.get().length(bytes) != counted) {
@@ -235,22 +237,23 @@ public final class InputCutter {
     return counted;
   }
 
-  private Portion uncut(Segment segment, InputBytes bytes, InputKind kind) {
+  private InputSlice uncut(Segment segment, InputBytes bytes, InputKind kind) {
     long length = segment.offset() > 0 ? 0 : bytes.sizeBytes();
     Segment all = new Segment(segment.input(), segment.label(), segment.offset(), length);
-    return new Portion(all, 0, Optional.of(kind), kind.text(), true, length > 0, Optional.empty());
+    return new InputSlice(
+        all, 0, Optional.of(kind), kind.text(), true, length > 0, Optional.empty());
   }
 
   /// Returns the input kind to report to the user, which the task with the input's first bytes
   /// does. Nothing is reported for text that fits into one piece, or that is cut as the user
   /// requested.
-  private Optional<InputKind> told(Segment segment, Portion portion, InputBytes bytes) {
-    InputKind kind = portion.kind().orElseThrow();
+  private Optional<InputKind> kindToReport(Segment segment, InputSlice slice, InputBytes bytes) {
+    InputKind kind = slice.kind().orElseThrow();
     if (!kind.text()) {
       return Optional.of(kind);
     } else if (bytes.endsAt(segment.lengthBytes())) {
       return Optional.empty();
-    } else if (kind != InputKind.DOCUMENT && bytes.endsAt(portion.segment().lengthBytes())) {
+    } else if (kind != InputKind.DOCUMENT && bytes.endsAt(slice.segment().lengthBytes())) {
       return Optional.of(InputKind.ONE_RECORD);
     }
     return cut.unit() == Cut.Unit.AUTO ? Optional.of(kind) : Optional.empty();

@@ -67,12 +67,12 @@ final class KindDetector {
 
   private static InputKind of(String label, byte[] bytes, boolean tables) {
     String head = new String(bytes, ISO_8859_1);
-    Optional<HeaderMark> format = HeaderMark.ofFormat(head);
+    Optional<HeaderLinePrefix> format = HeaderLinePrefix.ofFormat(head);
     if (WIDE_TEXT.matcher(head).lookingAt()) {
       return InputKind.WIDE_TEXT;
     } else if (head.startsWith("%PDF-") || isBinary(bytes)) {
       return InputKind.BINARY;
-    } else if (format.equals(Optional.of(HeaderMark.VCF))) {
+    } else if (format.equals(Optional.of(HeaderLinePrefix.VCF))) {
       return InputKind.VCF;
     } else if (format.isPresent() || ALIGNMENT.matcher(head).lookingAt()) {
       return InputKind.SAM;

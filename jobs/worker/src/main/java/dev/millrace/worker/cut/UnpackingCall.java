@@ -33,7 +33,7 @@ public record UnpackingCall(Call call, Unpacker unpacker) implements Call {
   public Combine combine() {
     return call.combine() instanceof Combine.Aggregate(Combine.Reduction reduction)
         ? new Combine.Aggregate(
-            (inputs, results, answer) -> reduce(reduction, inputs, results, answer))
+            (inputs, results, result) -> reduce(reduction, inputs, results, result))
         : call.combine();
   }
 
@@ -42,13 +42,13 @@ public record UnpackingCall(Call call, Unpacker unpacker) implements Call {
   }
 
   @Override
-  public Optional<Bytes> moved(Bytes state, int by) {
+  public Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
     if (!aggregates() || state.length() == 0) {
-      return call.moved(state, by);
+      return call.stateForShiftedInputs(state, by);
     }
     Map<Integer, Long> sizes = new LinkedHashMap<>();
     Bytes inner = read(state, (input, size) -> sizes.put(input + by, size));
-    return call.moved(inner, by).map(moved -> write(sizes, moved));
+    return call.stateForShiftedInputs(inner, by).map(moved -> write(sizes, moved));
   }
 
   @Override
@@ -82,7 +82,7 @@ public record UnpackingCall(Call call, Unpacker unpacker) implements Call {
       Combine.Reduction reduction,
       List<Combine.InputFile> stored,
       List<TaskResult> results,
-      OutputStream answer)
+      OutputStream jobResult)
       throws IOException {
     List<Combine.InputFile> inputs = new ArrayList<>(stored);
     List<TaskResult> inner = new ArrayList<>();
@@ -105,7 +105,7 @@ public record UnpackingCall(Call call, Unpacker unpacker) implements Call {
               0,
               Optional.empty()));
     }
-    reduction.reduce(inputs, inner, answer);
+    reduction.reduce(inputs, inner, jobResult);
   }
 
   private static Bytes write(Map<Integer, Long> sizes, Bytes state) {

@@ -15,8 +15,8 @@ import dev.millrace.model.StoredVersion;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.WithFiles;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.LogName;
 import dev.millrace.model.catalog.Page;
@@ -74,7 +74,7 @@ public final class CatalogTaskData implements TaskData {
   }
 
   @Override
-  public ContentWriter write(WriteOrder output) {
+  public ContentWriter write(VersionWriteSpec output) {
     return node.store().write(output);
   }
 

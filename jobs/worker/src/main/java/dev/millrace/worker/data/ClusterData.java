@@ -25,8 +25,8 @@ import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.WrappedKey;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.LogName;
 import dev.millrace.model.catalog.Page;
@@ -37,16 +37,16 @@ import dev.millrace.net.BufferPool;
 import dev.millrace.net.ChunkReaders;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.StorageNodes;
-import dev.millrace.net.member.SessionSeals;
+import dev.millrace.net.member.SessionKeyRing;
 import dev.millrace.net.peer.Peers;
 import dev.millrace.net.storage.RemoteLeases;
+import dev.millrace.wire.crypto.DataKey;
+import dev.millrace.wire.crypto.RecoveryCodec;
+import dev.millrace.wire.crypto.RecoveryHeader;
+import dev.millrace.wire.crypto.WorkPermit;
 import dev.millrace.wire.keys.KeyCalls;
 import dev.millrace.wire.keys.TaskKeys;
 import dev.millrace.wire.peer.Procedure;
-import dev.millrace.wire.seal.DataKey;
-import dev.millrace.wire.seal.Permit;
-import dev.millrace.wire.seal.RecoveryCodec;
-import dev.millrace.wire.seal.RecoveryHeader;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -68,22 +68,22 @@ public final class ClusterData implements TaskData.Source {
   private static final int PERMITS_KEPT = 4096;
 
   private final Peers peers;
-  private final SessionSeals seals;
+  private final SessionKeyRing sessionKeys;
   private final Transfers transfers;
   private final SecureRandom random;
-  private final LruMap<JobId, Permit> permits = new LruMap<>(PERMITS_KEPT);
+  private final LruMap<JobId, WorkPermit> permits = new LruMap<>(PERMITS_KEPT);
 
   /// @param pool the buffer memory for readers and writers
   public ClusterData(
       ClusterView view,
       Peers peers,
-      SessionSeals seals,
+      SessionKeyRing sessionKeys,
       StorageNodes nodes,
       BufferPool pool,
       SecureRandom random,
       Clock clock) {
     this.peers = peers;
-    this.seals = seals;
+    this.sessionKeys = sessionKeys;
     this.random = random;
     this.transfers =
         new Transfers(
@@ -118,7 +118,7 @@ public final class ClusterData implements TaskData.Source {
   }
 
   /// Asks the leader to delete chunks, because a worker isn't allowed to.
-  private void discard(Permit permit, List<ChunkId> chunks) {
+  private void discard(WorkPermit permit, List<ChunkId> chunks) {
     Thread.ofVirtual()
         .name("millrace-discard")
         .start(() -> {
@@ -133,7 +133,8 @@ public final class ClusterData implements TaskData.Source {
         });
   }
 
-  private <Q, A> A ask(Procedure<KeyCalls.Permitted<Q>, A> procedure, Permit permit, Q request) {
+  private <Q, A> A ask(
+      Procedure<KeyCalls.Permitted<Q>, A> procedure, WorkPermit permit, Q request) {
     return peers.callLeader(procedure, new KeyCalls.Permitted<>(permit, request), KeyCalls.TIMEOUT);
   }
 
@@ -166,7 +167,7 @@ public final class ClusterData implements TaskData.Source {
 
     @Override
     public Bytes header(ChunkId chunk, RecoveryHeader recovery) {
-      return RecoveryCodec.seal(keys.recovery(), chunk, recovery, random);
+      return RecoveryCodec.encrypt(keys.recovery(), chunk, recovery, random);
     }
 
     @Override
@@ -194,13 +195,13 @@ public final class ClusterData implements TaskData.Source {
 
     private synchronized Granted granted() {
       if (granted == null) {
-        granted = new Granted(seals.open(order.job().job(), order.keys()));
+        granted = new Granted(sessionKeys.decrypt(order.job().job(), order.keys()));
         permits.put(order.job().job(), granted.keys.permit());
       }
       return granted;
     }
 
-    private Permit permit() {
+    private WorkPermit permit() {
       return granted().keys.permit();
     }
 
@@ -215,7 +216,7 @@ public final class ClusterData implements TaskData.Source {
     }
 
     @Override
-    public ContentWriter write(WriteOrder output) {
+    public ContentWriter write(VersionWriteSpec output) {
       return transfers.write(output, granted());
     }
 

@@ -4,8 +4,8 @@ import dev.millrace.content.ContentWriter;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Stored;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.WrappedKey;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.LogName;
 import java.util.Optional;
 import java.util.function.Function;
@@ -13,10 +13,11 @@ import java.util.function.Function;
 /// The stored object that holds an attempt's standard error. It has its own data key.
 record LogObject(LogName name, VersionId version, WrappedKey dataKey) {
   /// Writes the log's content. The caller must commit it.
-  Stored write(Function<WriteOrder, ContentWriter> writers, byte[] log) {
+  Stored write(Function<VersionWriteSpec, ContentWriter> writers, byte[] log) {
     ContentWriter writer =
         writers.apply(
-            new WriteOrder(BucketName.LOGS, name.key(), version, dataKey, 0, true, true, false));
+            new VersionWriteSpec(
+                BucketName.LOGS, name.key(), version, dataKey, 0, true, true, false));
     try {
       writer.write(log, 0, log.length);
       ContentWriter.Written written = writer.finish(true);

@@ -11,7 +11,7 @@ import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
-import dev.millrace.model.WriteOrder;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.InputPart;
 import dev.millrace.model.task.TaskLog;
@@ -43,7 +43,7 @@ public interface TaskData {
   void retain(StoredVersion version);
 
   /// Begins to write output.
-  ContentWriter write(WriteOrder output);
+  ContentWriter write(VersionWriteSpec output);
 
   /// Calls [Source#discard] for the job of this attempt.
   void discard(Content content);

@@ -114,8 +114,8 @@ final class OneInputContext implements TaskContext {
   }
 
   @Override
-  public void accompanied(ExternalWork externalWork, Work work) throws IOException {
-    real.accompanied(externalWork, work);
+  public void runWithExternalWork(ExternalWork externalWork, Work work) throws IOException {
+    real.runWithExternalWork(externalWork, work);
   }
 
   @Override

@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Unpacks an environment's archive. Its links, its `conda-unpack` and its activation scripts are
 /// user code, so they only take effect inside a sandbox, where the folder has its final path.
-/// Without namespaces that path is the real one, and a [Relocation] runs before activation. Nothing
-/// from a container image is executed here.
+/// Without namespaces that path is the real one, and an [EnvironmentRelocator] runs before
+/// activation. Nothing from a container image is executed here.
 final class EnvironmentSetup {
   /// The remedy for an environment that doesn't work outside its original folder.
   static final String INSTALL_INSTEAD =
@@ -121,7 +121,7 @@ final class EnvironmentSetup {
       """
           .formatted(ACTIVATED);
 
-  /// Bounds the work of a [Relocation]. `environments add` records at most two prefixes.
+  /// Bounds the work of an [EnvironmentRelocator]. `environments add` records at most two prefixes.
   private static final int MAX_PREFIXES = 16;
 
   private static final int MAX_NAME_CHARS = 60;
@@ -186,12 +186,14 @@ final class EnvironmentSetup {
     if (image.isPresent()) {
       return unpackImage(name, archive, image.get(), folder, context);
     }
-    if (relocate && !Relocation.isPossibleIn(folder)) {
+    if (relocate && !EnvironmentRelocator.isPossibleIn(folder)) {
       throw refused(
           name,
           "without bubblewrap it must run in '%s', and that path has spaces or special characters, or more than %d bytes: move the worker's home, or %s"
               .formatted(
-                  Text.printable(folder.toString()), Relocation.MAX_PATH_BYTES, INSTALL_INSTEAD));
+                  Text.printable(folder.toString()),
+                  EnvironmentRelocator.MAX_PATH_BYTES,
+                  INSTALL_INSTEAD));
     }
     String root = relocate ? folder.toString() : EnvironmentFolder.INSIDE;
     List<String> unpack = new ArrayList<>(words(UNPACK, root));
@@ -214,7 +216,7 @@ final class EnvironmentSetup {
               context.check();
               requireRoom(name, folder);
             };
-        notRelocated = new Relocation(folder, prefixes, check).run();
+        notRelocated = new EnvironmentRelocator(folder, prefixes, check).run();
       }
       Map<String, String> variables = activate(name, folder, root, context);
       return new Unpacked(

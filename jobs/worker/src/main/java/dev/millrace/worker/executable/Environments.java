@@ -12,7 +12,7 @@ import dev.millrace.program.TaskContext;
 import dev.millrace.sandbox.Folders;
 import dev.millrace.sandbox.Sandbox;
 import dev.millrace.worker.executable.EnvironmentSetup.Unpacked;
-import dev.millrace.worker.executable.KeptImages.Kept;
+import dev.millrace.worker.executable.PersistentImageCache.Kept;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -111,7 +111,7 @@ public final class Environments {
   private final Sandbox sandbox;
   private final EnvironmentSetup setup;
   private final long mostIdleBytes;
-  private final Optional<KeptImages> keptImages;
+  private final Optional<PersistentImageCache> imageCache;
 
   /// The copies, least recently used first. If a copy is evicted while in use, its last run deletes
   /// it.
@@ -130,8 +130,8 @@ public final class Environments {
     this.sandbox = sandbox;
     this.setup = new EnvironmentSetup(sandbox, headRoom);
     this.mostIdleBytes = mostIdleBytes;
-    this.keptImages = keptFolder.map(KeptImages::new);
-    for (Kept kept : keptImages.map(KeptImages::list).orElse(List.of())) {
+    this.imageCache = keptFolder.map(PersistentImageCache::new);
+    for (Kept kept : imageCache.map(PersistentImageCache::list).orElse(List.of())) {
       var copy = new Copy(kept.archive(), new Key(kept.archive().version().orElseThrow(), false));
       copy.kept = kept;
       copies.put(copy.key, copy);
@@ -206,7 +206,7 @@ public final class Environments {
     copy.kept = null;
     Optional<Unpacked> ready = Optional.empty();
     try {
-      if (keptImages.orElseThrow().take(kept, folder)) {
+      if (imageCache.orElseThrow().take(kept, folder)) {
         ready =
             EnvironmentSetup.reopenImage(copy.archive, stored, folder)
                 .filter(image -> image.sizeBytes() == kept.sizeBytes());
@@ -264,14 +264,14 @@ public final class Environments {
     synchronized (this) {
       all = List.copyOf(copies.values());
     }
-    boolean answers = true;
+    boolean results = true;
     for (Copy copy : all) {
       boolean needed = false;
       try {
-        needed = answers && isRecent(copy) && stored.test(copy.archive);
+        needed = results && isRecent(copy) && stored.test(copy.archive);
       } catch (MillraceException e) {
         LOG.warn("event=environments-not-checked reason=\"{}\"", e.getMessage());
-        answers = false; // Further checks would wait just as long.
+        results = false; // Further checks would wait just as long.
       }
       if (!needed) {
         drop(copy);
@@ -299,7 +299,8 @@ public final class Environments {
         freeBytes -= copy.sizeBytes();
         if (ready != null) {
           var kept = new Kept(copy.archive, ready.sizeBytes());
-          keptImages.ifPresent(images -> images.keep(kept, ready.folder().host()));
+          imageCache.ifPresent(
+              persistentImageCache -> persistentImageCache.keep(kept, ready.folder().host()));
         }
       } else if (ready == null) {
         remove(copy); // The sandbox removes the others in the background.
@@ -332,7 +333,7 @@ public final class Environments {
   private void remove(Copy copy) {
     Kept kept = copy.kept;
     if (kept != null) {
-      keptImages.orElseThrow().remove(kept);
+      imageCache.orElseThrow().remove(kept);
     }
     Unpacked gone = copy.unpacked;
     if (gone != null) {

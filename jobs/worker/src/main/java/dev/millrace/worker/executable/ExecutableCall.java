@@ -18,7 +18,7 @@ import dev.millrace.program.Segment;
 import dev.millrace.program.Stage;
 import dev.millrace.program.TaskContext;
 import dev.millrace.worker.cut.InputCutter;
-import dev.millrace.worker.cut.Portion;
+import dev.millrace.worker.cut.InputSlice;
 import dev.millrace.worker.view.InputFile;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -108,7 +108,7 @@ final class ExecutableCall implements Call {
   /// inputs and can be reused. Output files can't, because their names often contain the piece
   /// number.
   @Override
-  public Optional<Bytes> moved(Bytes state, int by) {
+  public Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
     // A row's piece keeps its own header, which only the second stage removes.
     boolean joined = keepsHeader() && (prefixed() || !program.settings().rows());
     return !program.files() && !joined && !state.equals(OPEN)
@@ -129,7 +129,7 @@ final class ExecutableCall implements Call {
 
   Bytes run(PieceInput input, OutputStream output, TaskContext context, RunListener listener)
       throws IOException {
-    List<List<Portion>> runs = runs(input, context);
+    List<List<InputSlice>> runs = runs(input, context);
     input.willRead(
         runs.stream().flatMap(List::stream).mapToLong(one -> one.segment().lengthBytes()).sum());
     context.add(RunNotes.RUNS, runs.size());
@@ -139,29 +139,27 @@ final class ExecutableCall implements Call {
           : runCounted(input, runs, output, context);
     }
     boolean closed = true;
-    for (List<Portion> portions : runs) {
+    for (List<InputSlice> slices : runs) {
       boolean recognised =
-          portions.getFirst().format().isPresent()
-              && !prefixed()
-              && program.cut().headerLines() == 0;
+          slices.getFirst().format().isPresent() && !prefixed() && program.cut().headerLines() == 0;
       closed =
           recognised
-              ? runRecognised(input, portions.getFirst(), output, context)
-              : run(input, portions, output, context);
-      listener.ended(portions.getFirst().segment().label());
+              ? runRecognised(input, slices.getFirst(), output, context)
+              : run(input, slices, output, context);
+      listener.ended(slices.getFirst().segment().label());
     }
     return closed || program.files() ? Bytes.EMPTY : OPEN;
   }
 
   /// Runs a piece with `--keep-header`.
   private Bytes runCounted(
-      PieceInput input, List<List<Portion>> runs, OutputStream output, TaskContext context)
+      PieceInput input, List<List<InputSlice>> runs, OutputStream output, TaskContext context)
       throws IOException {
     KeptHeader kept =
         new KeptHeader(output, Math.max(1, program.cut().headerLines()), context.task() > 0);
-    for (List<Portion> portions : runs) {
-      kept.beginRun(portions.getFirst().csv() || !portions.getFirst().lines());
-      run(input, portions, kept, context);
+    for (List<InputSlice> slices : runs) {
+      kept.beginRun(slices.getFirst().csv() || !slices.getFirst().lines());
+      run(input, slices, kept, context);
       kept.endRun();
     }
     return kept.state();
@@ -169,13 +167,13 @@ final class ExecutableCall implements Call {
 
   /// Runs a piece with `--header-prefix`.
   private Bytes runPrefixed(
-      PieceInput input, List<List<Portion>> runs, OutputStream output, TaskContext context)
+      PieceInput input, List<List<InputSlice>> runs, OutputStream output, TaskContext context)
       throws IOException {
     PrefixedOutput joined = new PrefixedOutput(output);
-    for (List<Portion> portions : runs) {
+    for (List<InputSlice> slices : runs) {
       joined.add(
-          cutter.outputMark(input, portions.getFirst().segment(), context),
-          sink -> run(input, portions, sink, context));
+          cutter.outputMark(input, slices.getFirst().segment(), context),
+          sink -> run(input, slices, sink, context));
     }
     return joined.finish();
   }
@@ -184,67 +182,67 @@ final class ExecutableCall implements Call {
   ///
   /// @return the value of [PieceFeed#closed]
   private boolean runRecognised(
-      PieceInput input, Portion portion, OutputStream output, TaskContext context)
+      PieceInput input, InputSlice slice, OutputStream output, TaskContext context)
       throws IOException {
-    if (!portion.continues()) {
+    if (!slice.continues()) {
       context.add(RunNotes.OWN_HEADERS, program.files() ? 0 : 1);
-      return run(input, List.of(portion), output, context);
+      return run(input, List.of(slice), output, context);
     }
     Optional<HeaderFilter> filter =
-        program.files() ? Optional.empty() : tryHeader(input, portion, context).filter(output);
+        program.files() ? Optional.empty() : tryHeader(input, slice, context).filter(output);
     if (filter.isPresent()) {
-      boolean closed = run(input, List.of(portion), filter.get(), context);
+      boolean closed = run(input, List.of(slice), filter.get(), context);
       filter.get().finish();
       return closed;
     }
     context.add(RunNotes.WITHOUT_HEADER, 1);
     try {
-      return run(input, List.of(portion.withoutHeader()), output, context);
+      return run(input, List.of(slice.withoutHeader()), output, context);
     } catch (MillraceException e) {
       throw explained(
           e,
           "this piece had no header: add --split whole, or "
-              + portion.format().orElseThrow().option());
+              + slice.format().orElseThrow().option());
     }
   }
 
-  private HeaderProbe tryHeader(PieceInput input, Portion portion, TaskContext context) {
-    HeaderProbe probe = new HeaderProbe(portion.format().orElseThrow());
+  private HeaderProbe tryHeader(PieceInput input, InputSlice slice, TaskContext context) {
+    HeaderProbe probe = new HeaderProbe(slice.format().orElseThrow());
     // Only the output matters. Some commands, such as grep, fail if there are no records.
     Failures.tolerating(
-        ErrorCode.PROGRAM_FAILED, () -> run(input, List.of(portion.onlyHeader()), probe, context));
+        ErrorCode.PROGRAM_FAILED, () -> run(input, List.of(slice.onlyHeader()), probe, context));
     return probe;
   }
 
   /// Groups a piece's portions into runs. A piece needs no run if all its records begin in other
   /// pieces, but a job with completely empty input still gets one.
-  private List<List<Portion>> runs(PieceInput input, TaskContext context) {
-    List<List<Portion>> runs = new ArrayList<>();
+  private List<List<InputSlice>> runs(PieceInput input, TaskContext context) {
+    List<List<InputSlice>> runs = new ArrayList<>();
     for (Segment segment : input.segments()) {
-      Portion portion = cutter.portion(input, segment, context);
-      if (runs.isEmpty() || portion.alone() || runs.getLast().getLast().alone()) {
+      InputSlice slice = cutter.slice(input, segment, context);
+      if (runs.isEmpty() || slice.alone() || runs.getLast().getLast().alone()) {
         runs.add(new ArrayList<>());
       }
-      runs.getLast().add(portion);
+      runs.getLast().add(slice);
     }
     boolean empty =
         input.sizeBytes() == 0 && input.segments().stream().allMatch(one -> one.offset() == 0);
-    runs.removeIf(portions -> !empty && portions.stream().noneMatch(Portion::needsRun));
+    runs.removeIf(slices -> !empty && slices.stream().noneMatch(InputSlice::needsRun));
     return runs;
   }
 
   /// @return the value of [PieceFeed#closed]
   private boolean run(
-      PieceInput input, List<Portion> portions, OutputStream output, TaskContext context) {
-    Segment first = portions.getFirst().segment();
-    PieceFeed piece = new PieceFeed(input, portions, context.inputs() - 1, context.buffer());
+      PieceInput input, List<InputSlice> slices, OutputStream output, TaskContext context) {
+    Segment first = slices.getFirst().segment();
+    PieceFeed piece = new PieceFeed(input, slices, context.inputs() - 1, context.buffer());
     ProgramRun.Feed feed =
         program.settings().asFile()
             ? new InputByName(new InputFile(input, first, context.buffer()))
             : program.settings().rows() ? _ -> {} : piece;
-    RunName name = RunName.of(program.reduce().isPresent() ? "mapper" : "program", portions);
+    RunName name = RunName.of(program.reduce().isPresent() ? "mapper" : "program", slices);
     context.workingOn(
-        RunningTask.describe(portions.stream().map(one -> one.segment().label()).toList()));
+        RunningTask.describe(slices.stream().map(one -> one.segment().label()).toList()));
     try {
       if (program.files()) {
         shell.runForFiles(
@@ -253,11 +251,11 @@ final class ExecutableCall implements Call {
         shell.run(program.command(), name.input(), feed, output, context);
       }
     } catch (MillraceException e) {
-      throw portions.getFirst().kind().equals(Optional.of(InputKind.COMPRESSED))
+      throw slices.getFirst().kind().equals(Optional.of(InputKind.COMPRESSED))
           ? explained(name.renamed(e), "the input is compressed: see --unpack")
           : name.renamed(e);
     }
-    return !portions.getLast().lines() || piece.closed();
+    return !slices.getLast().lines() || piece.closed();
   }
 
   /// Adds a hint about the input to a program failure or limit error.

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.millrace.base.BlockOutput;
 import dev.millrace.worker.cut.ByteSearch;
-import dev.millrace.worker.cut.HeaderMark;
+import dev.millrace.worker.cut.HeaderLinePrefix;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 /// thread-safe.
 final class HeaderFilter extends BlockOutput {
   private final OutputStream output;
-  private final HeaderMark mark;
+  private final HeaderLinePrefix linePrefix;
   private final Predicate<String> takes;
   private final boolean onlyLeading;
 
@@ -26,9 +26,13 @@ final class HeaderFilter extends BlockOutput {
 
   /// @param takes tests each line that may have the mark, and returns whether to remove it
   /// @param onlyLeading whether the header ends at the first line that isn't removed
-  HeaderFilter(OutputStream output, HeaderMark mark, Predicate<String> takes, boolean onlyLeading) {
+  HeaderFilter(
+      OutputStream output,
+      HeaderLinePrefix linePrefix,
+      Predicate<String> takes,
+      boolean onlyLeading) {
     this.output = output;
-    this.mark = mark;
+    this.linePrefix = linePrefix;
     this.takes = takes;
     this.onlyLeading = onlyLeading;
   }
@@ -39,13 +43,13 @@ final class HeaderFilter extends BlockOutput {
     int unwritten = offset;
     for (int at = offset; at < end && !(onlyLeading && passedAny); ) {
       int next = Math.min(end, ByteSearch.indexOf(bytes, at, end, '\n') + 1);
-      boolean holds = held.size() > 0 || (!withinLine && mark.mayBegin(bytes[at]));
+      boolean holds = held.size() > 0 || (!withinLine && linePrefix.mayBegin(bytes[at]));
       withinLine = bytes[next - 1] != '\n';
       if (holds) {
         output.write(bytes, unwritten, at - unwritten);
         unwritten = next;
         held.write(bytes, at, next - at);
-        if (!withinLine || held.size() > HeaderMark.MAX_BYTES) {
+        if (!withinLine || held.size() > HeaderLinePrefix.MAX_BYTES) {
           finish();
         }
       } else {

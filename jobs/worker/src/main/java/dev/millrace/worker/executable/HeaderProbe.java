@@ -3,7 +3,7 @@ package dev.millrace.worker.executable;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.millrace.base.BlockOutput;
-import dev.millrace.worker.cut.HeaderMark;
+import dev.millrace.worker.cut.HeaderLinePrefix;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.util.HashSet;
@@ -18,16 +18,16 @@ import java.util.stream.Collectors;
 final class HeaderProbe extends BlockOutput {
   private static final Pattern NOTHING_COUNTED = Pattern.compile("[0\\h]*+\\n?");
 
-  private final HeaderMark format;
+  private final HeaderLinePrefix format;
   private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
 
-  HeaderProbe(HeaderMark format) {
+  HeaderProbe(HeaderLinePrefix format) {
     this.format = format;
   }
 
   @Override
   public void write(byte[] bytes, int offset, int length) {
-    if (printed.size() <= HeaderMark.MAX_BYTES) {
+    if (printed.size() <= HeaderLinePrefix.MAX_BYTES) {
       printed.write(bytes, offset, length);
     }
   }
@@ -37,7 +37,7 @@ final class HeaderProbe extends BlockOutput {
   Optional<HeaderFilter> filter(OutputStream output) {
     String text = printed.toString(ISO_8859_1);
     if (!NOTHING_COUNTED.matcher(text).matches()
-        && !text.lines().allMatch(HeaderMark.of(format.prefix())::matches)) {
+        && !text.lines().allMatch(HeaderLinePrefix.of(format.prefix())::matches)) {
       return Optional.empty();
     }
     // The format's own header lines are matched by their mark, because they may contain a

@@ -11,7 +11,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.TaskResult;
-import dev.millrace.worker.cut.HeaderMark;
+import dev.millrace.worker.cut.HeaderLinePrefix;
 import dev.millrace.worker.cut.HeaderScanner;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -45,7 +45,7 @@ final class KeptHeader extends BlockOutput {
 
   /// The format of a removed header, remembered until the next byte shows whether the header really
   /// ended.
-  private Optional<HeaderMark> format = Optional.empty();
+  private Optional<HeaderLinePrefix> format = Optional.empty();
 
   /// @param later whether another task comes before this one
   KeptHeader(OutputStream output, int lines, boolean later) {
@@ -103,9 +103,9 @@ final class KeptHeader extends BlockOutput {
   private void endHeader() throws IOException {
     byte[] bytes = header.toByteArray();
     String text = header.toString(ISO_8859_1);
-    format = later ? HeaderMark.ofFormat(text) : Optional.empty();
+    format = later ? HeaderLinePrefix.ofFormat(text) : Optional.empty();
     if (format.isPresent()
-        && !text.lines().allMatch(HeaderMark.of(format.get().prefix())::matches)) {
+        && !text.lines().allMatch(HeaderLinePrefix.of(format.get().prefix())::matches)) {
       throw miscounted(format.get());
     }
     later = true;
@@ -119,11 +119,11 @@ final class KeptHeader extends BlockOutput {
     requireSame(state, Bytes.copyOf(described.array()));
   }
 
-  private MillraceException miscounted(HeaderMark mark) {
+  private MillraceException miscounted(HeaderLinePrefix linePrefix) {
     return new MillraceException(
         ErrorCode.BAD_INPUT,
         "--keep-header: the command prints a header whose number of lines is not %s: use %s instead of --header and --keep-header"
-            .formatted(lines, mark.option()));
+            .formatted(lines, linePrefix.option()));
   }
 
   /// Returns how many bytes to skip at the start of each piece's output.

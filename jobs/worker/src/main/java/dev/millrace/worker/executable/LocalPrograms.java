@@ -15,7 +15,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.Program.Shipped;
 import dev.millrace.model.ProgramSettings;
-import dev.millrace.model.ProgramShape;
+import dev.millrace.model.ProgramTraits;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.program.Call;
@@ -35,7 +35,7 @@ import dev.millrace.worker.data.TaskData;
 import dev.millrace.worker.each.EachCall;
 import dev.millrace.worker.scratch.EncryptedScratch;
 import dev.millrace.worker.view.Views;
-import dev.millrace.worker.view.WithPaths;
+import dev.millrace.worker.view.WithOptionFiles;
 import java.lang.ref.WeakReference;
 import java.util.HashSet;
 import java.util.List;
@@ -119,7 +119,7 @@ public final class LocalPrograms implements Programs {
   }
 
   /// Describes the result of [#call] for a balancer in another process.
-  public ProgramShape shape(Program program, JobOptions options) {
+  public ProgramTraits traits(Program program, JobOptions options) {
     if (program.isQuery()) {
       // Only a balancer that lacks this instruction asks, and it would wrongly split the inputs.
       throw new MillraceException(
@@ -127,15 +127,15 @@ public final class LocalPrograms implements Programs {
           "sql: the balancer runs an older release: upgrade all nodes, see 'millrace upgrade'");
     }
     Call call = call(program, options);
-    ProgramShape.Answer answer =
+    ProgramTraits.ResultKind resultKind =
         switch (call.combine()) {
-          case Combine.ConcatenateInOrder _ -> ProgramShape.Answer.CONCATENATED;
-          case Combine.Aggregate _ -> ProgramShape.Answer.AGGREGATED;
-          case Combine.Files _ -> ProgramShape.Answer.FILES;
-          case Combine.Stages _ -> ProgramShape.Answer.STAGES;
+          case Combine.ConcatenateInOrder _ -> ProgramTraits.ResultKind.CONCATENATED;
+          case Combine.Aggregate _ -> ProgramTraits.ResultKind.AGGREGATED;
+          case Combine.Files _ -> ProgramTraits.ResultKind.FILES;
+          case Combine.Stages _ -> ProgramTraits.ResultKind.STAGES;
         };
-    return new ProgramShape(
-        digest(program), call.split(), answer, call.mostInputs(), call.notLimited());
+    return new ProgramTraits(
+        digest(program), call.split(), resultKind, call.mostInputs(), call.notLimited());
   }
 
   @Override
@@ -301,7 +301,7 @@ public final class LocalPrograms implements Programs {
     for (Shipped shipped : executable.shipped()) {
       check(shipped, names);
     }
-    WithPaths with = WithPaths.of(executable.settings().with());
+    WithOptionFiles with = WithOptionFiles.of(executable.settings().with());
     List<String> notLimited = requireSandbox(executable, options);
     Shell.Viewer viewer =
         (input, context) -> views.show(input, with, options.unsandboxed(), context);
@@ -355,7 +355,7 @@ public final class LocalPrograms implements Programs {
 
   private Call scripted(Program.Instruction analysis, JobOptions options) {
     ProgramSettings settings = analysis.settings();
-    WithPaths with = WithPaths.of(settings.with());
+    WithOptionFiles with = WithOptionFiles.of(settings.with());
     if (with.files().size() != 1) {
       throw invalid("--with", "an analysis takes one file, which is the script of its template");
     }

@@ -53,13 +53,13 @@ record MapReduceCall(ExecutableCall map, Call sort, Path scratch) implements Cal
           label ->
               printed.add(
                   new Segment(printed.size(), "the output for " + label, 0, spool.endPart())));
-      return sort.run(new Printed(printed, spool), output, context);
+      return sort.run(new MapOutput(printed, spool), output, context);
     }
   }
 
   /// Presents each run's output as a separate input, so that its last line isn't joined to the next
   /// run's first.
-  private record Printed(List<Segment> segments, Spool spool) implements PieceInput {
+  private record MapOutput(List<Segment> segments, Spool spool) implements PieceInput {
     @Override
     public int read(Segment segment, long position, byte[] target, int offset, int length) {
       return spool.read(segment.input(), position, target, offset, length);

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
-import dev.millrace.worker.cut.HeaderMark;
+import dev.millrace.worker.cut.HeaderLinePrefix;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -46,21 +46,21 @@ final class MergedHeader {
       return;
     }
     boolean first = lines.isEmpty();
-    knownFormat |= first && HeaderMark.ofFormat(header).isPresent();
+    knownFormat |= first && HeaderLinePrefix.ofFormat(header).isPresent();
     List<String> given = List.of(header.substring(0, header.length() - 1).split("\n", -1));
     List<String> added = new ArrayList<>();
     for (String line : given) {
       String plain = plain(line);
       String earlier = bySubject.putIfAbsent(subject(plain), plain);
       if (first || earlier == null) {
-        added.add(first ? line : line.replace(HeaderMark.BYTE_ORDER_MARK, ""));
+        added.add(first ? line : line.replace(HeaderLinePrefix.BYTE_ORDER_MARK, ""));
         sizeBytes += line.length() + 1;
       } else if (!earlier.equals(plain)) {
         requireSameMeaning(earlier, plain);
       }
     }
-    if (sizeBytes > HeaderMark.MAX_BYTES) {
-      throw HeaderMark.tooLong("the result");
+    if (sizeBytes > HeaderLinePrefix.MAX_BYTES) {
+      throw HeaderLinePrefix.tooLong("the result");
     }
     boolean sameLast = !first && plain(lines.getLast()).equals(plain(given.getLast()));
     lines.addAll(lines.size() - (sameLast ? 1 : 0), added);
@@ -71,7 +71,7 @@ final class MergedHeader {
   }
 
   private static String plain(String line) {
-    return line.replace(HeaderMark.BYTE_ORDER_MARK, "").stripTrailing();
+    return line.replace(HeaderLinePrefix.BYTE_ORDER_MARK, "").stripTrailing();
   }
 
   private String subject(String line) {

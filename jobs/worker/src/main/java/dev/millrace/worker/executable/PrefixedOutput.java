@@ -5,7 +5,7 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.TaskResult;
-import dev.millrace.worker.cut.HeaderMark;
+import dev.millrace.worker.cut.HeaderLinePrefix;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -29,11 +29,12 @@ final class PrefixedOutput {
   }
 
   /// Adds the output of a run, terminating it with a line feed.
-  void add(HeaderMark mark, Consumer<OutputStream> run) throws IOException {
+  void add(HeaderLinePrefix linePrefix, Consumer<OutputStream> run) throws IOException {
 
     StringBuilder header = new StringBuilder();
     Records records = new Records();
-    HeaderFilter filter = new HeaderFilter(records, mark, line -> take(line, mark, header), true);
+    HeaderFilter filter =
+        new HeaderFilter(records, linePrefix, line -> take(line, linePrefix, header), true);
     run.accept(filter);
     filter.finish();
     if (records.last != '\n') {
@@ -59,12 +60,12 @@ final class PrefixedOutput {
     return new SecondStage.Part(0, state.getLong(), state.getInt());
   }
 
-  private static boolean take(String line, HeaderMark mark, StringBuilder header) {
-    if (!mark.matches(line)) {
+  private static boolean take(String line, HeaderLinePrefix linePrefix, StringBuilder header) {
+    if (!linePrefix.matches(line)) {
       return false;
     }
-    if (header.length() + line.length() > HeaderMark.MAX_BYTES) {
-      throw HeaderMark.tooLong("the output of the command");
+    if (header.length() + line.length() > HeaderLinePrefix.MAX_BYTES) {
+      throw HeaderLinePrefix.tooLong("the output of the command");
     }
     header.append(line).append(line.endsWith("\n") ? "" : "\n");
     return true;

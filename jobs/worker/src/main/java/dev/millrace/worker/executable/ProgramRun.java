@@ -146,12 +146,12 @@ final class ProgramRun {
         });
   }
 
-  private Ended runCarriers(Carrier input, Carrier output) {
+  private Ended runCarriers(StreamPump input, StreamPump output) {
     try {
       carry("stdin", input);
       carry("stdout", output);
       carry("stderr", this::listen);
-      context.accompanied(new ProgramWork(running), this::watchOrStop);
+      context.runWithExternalWork(new ProgramWork(running), this::watchOrStop);
       throwFailure();
       discarded.names().forEach(name -> context.add(RunNotes.DISCARDED + name, 1));
       SandboxEnd end = running.await();
@@ -231,15 +231,15 @@ final class ProgramRun {
     }
   }
 
-  private interface Carrier {
+  private interface StreamPump {
     void run() throws IOException;
   }
 
-  private void carry(String name, Carrier carrier) {
+  private void carry(String name, StreamPump streamPump) {
     Thread watcher = Thread.currentThread();
     CARRIERS.execute(() -> {
       try {
-        carrier.run();
+        streamPump.run();
       } catch (IOException e) {
         outputFailure = e;
       } catch (RuntimeException e) {

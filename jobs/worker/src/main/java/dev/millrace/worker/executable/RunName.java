@@ -5,7 +5,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.program.Segment;
 import dev.millrace.program.TaskContext;
-import dev.millrace.worker.cut.Portion;
+import dev.millrace.worker.cut.InputSlice;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,22 +23,22 @@ record RunName(String input, String subject, Map<String, String> details) {
   }
 
   /// Names a run over a part of one input, or over several inputs in a row.
-  static RunName of(String role, List<Portion> portions) {
-    Segment first = portions.getFirst().segment();
+  static RunName of(String role, List<InputSlice> slices) {
+    Segment first = slices.getFirst().segment();
     String subject = of(role, first.label()).subject();
-    if (portions.getFirst().continues()) {
+    if (slices.getFirst().continues()) {
       subject += " from byte " + first.offset();
     }
     Map<String, String> details = new HashMap<>();
     if (!first.label().isEmpty()) {
       details.put(ErrorInfo.INPUT, first.label());
     }
-    if (portions.size() > 1) {
-      details.put("lastInput", portions.getLast().segment().label());
-      details.put("inputs", Integer.toString(portions.size()));
+    if (slices.size() > 1) {
+      details.put("lastInput", slices.getLast().segment().label());
+      details.put("inputs", Integer.toString(slices.size()));
       subject +=
           " to '%s' (%d inputs)"
-              .formatted(Text.printable(portions.getLast().segment().label()), portions.size());
+              .formatted(Text.printable(slices.getLast().segment().label()), slices.size());
     }
     return new RunName(first.label(), subject, details);
   }

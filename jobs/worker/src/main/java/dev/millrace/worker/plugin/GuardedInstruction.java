@@ -29,7 +29,7 @@ record GuardedInstruction(
     PluginInvocation<GuardedCall> foreign =
         new PluginInvocation<>(plugin, name, "reading its options");
     try {
-      return foreign.answer(() -> {
+      return foreign.runWithTimeout(() -> {
         dev.millrace.plugin.Call call = calls.apply(options);
         if (call == null) {
           throw foreign.failure("its call is null");

@@ -13,10 +13,11 @@ import java.util.List;
 record GuardedReduction(Plugin plugin, String instruction, Summary summary)
     implements Combine.Reduction {
   @Override
-  public void reduce(List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream answer)
+  public void reduce(
+      List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream jobResult)
       throws IOException {
     PluginInvocation<Boolean> foreign = new PluginInvocation<>(plugin, instruction, "answer");
-    GuardedOutput guarded = new GuardedOutput(foreign, answer);
+    GuardedOutput guarded = new GuardedOutput(foreign, jobResult);
     List<Input> allInputs =
         inputs.stream().map(input -> new Input(input.label(), input.sizeBytes())).toList();
     List<byte[]> states = results.stream().map(result -> result.state().toArray()).toList();
@@ -26,6 +27,6 @@ record GuardedReduction(Plugin plugin, String instruction, Summary summary)
           guarded.handOver();
           return true;
         },
-        answer::flush);
+        jobResult::flush);
   }
 }

@@ -31,11 +31,11 @@ final class Plugin {
 
   /// How long a node waits for a plug-in.
   ///
-  /// @param answerNanos the time allowed for calls that precede any work, such as constructing an
+  /// @param responseNanos the time allowed for calls that precede any work, such as constructing an
   ///   instruction or getting its name or call
   /// @param stopNanos the time allowed for stopping work that is no longer needed. It is less than
   ///   the time that a job waits for its tasks to stop
-  record Timeouts(long answerNanos, long stopNanos) {
+  record Timeouts(long responseNanos, long stopNanos) {
     static final Timeouts USUAL = new Timeouts(10_000_000_000L, 1_000_000_000L);
   }
 

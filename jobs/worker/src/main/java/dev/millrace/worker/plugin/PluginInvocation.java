@@ -123,8 +123,8 @@ final class PluginInvocation<T> {
   /// Runs `body` like [#runApart], but fails if the plug-in doesn't respond within its time limit.
   ///
   /// @throws MillraceException as for [#runHere]
-  T answer(Body<T> body) {
-    long most = plugin.timeouts().answerNanos();
+  T runWithTimeout(Body<T> body) {
+    long most = plugin.timeouts().responseNanos();
     long[] waited = {0};
     try {
       return runApart(

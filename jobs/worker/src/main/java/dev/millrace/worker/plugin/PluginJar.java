@@ -124,7 +124,7 @@ final class PluginJar implements AutoCloseable {
     PluginInvocation<List<GuardedInstruction>> call = new PluginInvocation<>(plugin, "", "loading");
     List<GuardedInstruction> found;
     try {
-      found = call.answer(this::find);
+      found = call.runWithTimeout(this::find);
     } catch (MillraceException e) {
       throw new Unusable(reason(e), e, Set.of());
     }

@@ -43,7 +43,8 @@ final class PluginResources implements AutoCloseable {
         return;
       }
       try {
-        new PluginInvocation<Boolean>(plugin, "", "closing what it kept").answer(kept::close);
+        new PluginInvocation<Boolean>(plugin, "", "closing what it kept")
+            .runWithTimeout(kept::close);
       } catch (MillraceException e) {
         LOG.warn("event=slot-close-failed plugin={} reason=\"{}\"", plugin.jar(), e.getMessage());
       }

@@ -94,7 +94,7 @@ final class ScratchSpace implements AutoCloseable {
   synchronized void account(long oldBytes, long newBytes) {
     long more = blocks(newBytes) - blocks(oldBytes);
     if (more > freeBlocks) {
-      throw Errno.ENOSPC.refusal();
+      throw Errno.ENOSPC.errnoException();
     }
     freeBlocks -= more;
   }
@@ -136,7 +136,7 @@ final class ScratchSpace implements AutoCloseable {
       return call.get();
     } catch (MillraceException e) {
       throw fail(Errno.EIO, e);
-    } catch (Errno.Refusal e) {
+    } catch (Errno.ErrnoException e) {
       throw e;
     } catch (RuntimeException | OutOfMemoryError e) {
       throw fail(
@@ -148,13 +148,13 @@ final class ScratchSpace implements AutoCloseable {
   @GuardedBy("this")
   private void requireOpen() {
     if (closed) {
-      throw Errno.ESTALE.refusal();
+      throw Errno.ESTALE.errnoException();
     }
   }
 
-  private synchronized Errno.Refusal fail(Errno number, MillraceException why) {
+  private synchronized Errno.ErrnoException fail(Errno number, MillraceException why) {
     failure = failure.or(() -> Optional.of(why));
-    return number.refusal();
+    return number.errnoException();
   }
 
   /// The first failure that the worker caused. The command only got an error number, and may have

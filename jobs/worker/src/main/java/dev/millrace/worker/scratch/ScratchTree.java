@@ -66,7 +66,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
 
   private synchronized Inode newInode(Entry.Kind kind, int mode, Instant modified) {
     if (lastNumber == Integer.MAX_VALUE) {
-      throw Errno.ENOSPC.refusal();
+      throw Errno.ENOSPC.errnoException();
     }
     int number = ++lastNumber;
     Inode inode = new Inode(number, kind, mode, modified, new FileContent(space, number));
@@ -162,7 +162,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   private Inode inode(int number) {
     Inode inode = inodes.get(number);
     if (inode == null) {
-      throw Errno.ESTALE.refusal();
+      throw Errno.ESTALE.errnoException();
     }
     return described(inode);
   }
@@ -281,14 +281,14 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   public synchronized void requireAccess(int number, int permissions) {
     Inode inode = (permissions & WRITE) == 0 ? inode(number) : changeable(number);
     if ((inode.mode >> OWNER_SHIFT & permissions) != permissions) {
-      throw Errno.EACCES.refusal();
+      throw Errno.EACCES.errnoException();
     }
   }
 
   private synchronized Inode changeable(int number) {
     Inode inode = inode(number);
     if (inode.readOnly) {
-      throw Errno.EROFS.refusal();
+      throw Errno.EROFS.errnoException();
     }
     if (inode.kind == Entry.Kind.FOLDER) {
       var _ = children(inode); // A folder that isn't loaded counts as unchanged.
@@ -392,7 +392,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     Inode inode = inode(number);
     Inode parent = changeFolder(folder);
     if (inode.readOnly || inode.fixed) {
-      throw Errno.EXDEV.refusal();
+      throw Errno.EXDEV.errnoException();
     }
     add(parent, name, inode);
     return referenced(inode);
@@ -416,7 +416,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
       requireAccess(folder, WRITE | EXECUTE);
       Inode inode = existing(folder, name);
       if (inode.fixed) {
-        throw Errno.EBUSY.refusal();
+        throw Errno.EBUSY.errnoException();
       }
       Inode other = children(inode(toFolder)).get(toName);
       if (other != null) {
@@ -432,7 +432,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   private Inode existing(int folder, String name) {
     Inode inode = children(inode(folder)).get(name);
     if (inode == null) {
-      throw Errno.ENOENT.refusal();
+      throw Errno.ENOENT.errnoException();
     }
     return inode;
   }
@@ -440,10 +440,10 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   @GuardedBy("this")
   private void requireRemovable(Inode inode) {
     if (inode.fixed) {
-      throw Errno.EBUSY.refusal();
+      throw Errno.EBUSY.errnoException();
     }
     if (inode.kind == Entry.Kind.FOLDER && !children(inode).isEmpty()) {
-      throw Errno.ENOTEMPTY.refusal();
+      throw Errno.ENOTEMPTY.errnoException();
     }
   }
 
@@ -463,7 +463,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   }
 
   /// The first failure of the disk or the store. The program only got an error number for it, and
-  /// the methods of this class throw an [Errno.Refusal].
+  /// the methods of this class throw an [Errno.ErrnoException].
   public Optional<MillraceException> failure() {
     return space.failure();
   }

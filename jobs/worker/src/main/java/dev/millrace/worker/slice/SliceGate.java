@@ -30,7 +30,7 @@ public final class SliceGate {
   private final SliceQueue queue;
 
   @GuardedBy("lock")
-  private final Map<SliceQueue.Entry, Pipeline> pipelines = new HashMap<>();
+  private final Map<SliceQueue.Entry, SlotHandle> handles = new HashMap<>();
 
   /// Written only under the lock.
   private volatile boolean contended;
@@ -43,8 +43,8 @@ public final class SliceGate {
   }
 
   /// Creates a pipeline for one attempt of the given job.
-  public Pipeline pipeline(JobId job, Priority priority) {
-    return new Pipeline(this, job, priority, lock.newCondition());
+  public SlotHandle handle(JobId job, Priority priority) {
+    return new SlotHandle(this, job, priority, lock.newCondition());
   }
 
   /// The number of pipelines waiting for a slot.
@@ -82,15 +82,15 @@ public final class SliceGate {
   /// Waits until the pipeline has a slot or is abandoned.
   ///
   /// @return the time waited, in nanoseconds
-  long enter(Pipeline pipeline) {
+  long enter(SlotHandle handle) {
     lock.lock();
     try {
-      Check.that(pipeline.entry == null, "entered twice");
+      Check.that(handle.entry == null, "entered twice");
       long now = clock.nanoTime();
-      SliceQueue.Entry entry = queue.add(pipeline.job, pipeline.priority, now);
-      pipeline.entry = entry;
-      pipelines.put(entry, pipeline);
-      return awaitSlot(pipeline, entry, now);
+      SliceQueue.Entry entry = queue.add(handle.job, handle.priority, now);
+      handle.entry = entry;
+      handles.put(entry, handle);
+      return awaitSlot(handle, entry, now);
     } finally {
       lock.unlock();
     }
@@ -101,10 +101,10 @@ public final class SliceGate {
   ///
   /// @param cpuNanos the CPU time used since the pipeline's last report. If empty, its time in the
   ///   slot counts instead
-  boolean asksToGiveWay(Pipeline pipeline, OptionalLong cpuNanos) {
+  boolean asksToGiveWay(SlotHandle handle, OptionalLong cpuNanos) {
     lock.lock();
     try {
-      SliceQueue.Entry entry = atWork(pipeline);
+      SliceQueue.Entry entry = atWork(handle);
       if (entry == null) {
         return false;
       }
@@ -124,16 +124,16 @@ public final class SliceGate {
   /// Releases the slot and waits for another one.
   ///
   /// @return the time waited, in nanoseconds
-  long giveWay(Pipeline pipeline) {
+  long giveWay(SlotHandle handle) {
     lock.lock();
     try {
-      SliceQueue.Entry entry = atWork(pipeline);
+      SliceQueue.Entry entry = atWork(handle);
       if (entry == null) {
         return 0;
       }
       long now = clock.nanoTime();
       queue.requeue(entry, now);
-      return awaitSlot(pipeline, entry, now);
+      return awaitSlot(handle, entry, now);
     } finally {
       lock.unlock();
     }
@@ -143,10 +143,10 @@ public final class SliceGate {
   ///
   /// @param cpuNanos see [#asksToGiveWay]
   /// @return false if the pipeline isn't running
-  boolean goOutside(Pipeline pipeline, OptionalLong cpuNanos) {
+  boolean goOutside(SlotHandle handle, OptionalLong cpuNanos) {
     lock.lock();
     try {
-      SliceQueue.Entry entry = atWork(pipeline);
+      SliceQueue.Entry entry = atWork(handle);
       if (entry == null) {
         return false;
       }
@@ -163,48 +163,48 @@ public final class SliceGate {
   /// Waits for a slot again after `goOutside`.
   ///
   /// @return the time waited, in nanoseconds
-  long comeBack(Pipeline pipeline) {
+  long comeBack(SlotHandle handle) {
     lock.lock();
     try {
-      SliceQueue.Entry entry = pipeline.entry;
+      SliceQueue.Entry entry = handle.entry;
       if (entry == null) {
         return 0;
       }
       long now = clock.nanoTime();
       queue.comeBack(entry, now);
-      return awaitSlot(pipeline, entry, now);
+      return awaitSlot(handle, entry, now);
     } finally {
       lock.unlock();
     }
   }
 
-  void leave(Pipeline pipeline, OptionalLong cpuNanos) {
+  void leave(SlotHandle handle, OptionalLong cpuNanos) {
     lock.lock();
     try {
-      SliceQueue.Entry entry = pipeline.entry;
+      SliceQueue.Entry entry = handle.entry;
       if (entry != null) {
         long now = clock.nanoTime();
         report(entry, cpuNanos, now);
-        remove(pipeline, entry, now);
+        remove(handle, entry, now);
       }
     } finally {
       lock.unlock();
     }
   }
 
-  void abandon(Pipeline pipeline) {
+  void abandon(SlotHandle handle) {
     lock.lock();
     try {
-      pipeline.abandoned = true;
-      pipeline.unpark();
-      pipeline.changed.signal();
+      handle.abandoned = true;
+      handle.unpark();
+      handle.changed.signal();
     } finally {
       lock.unlock();
     }
   }
 
-  private static SliceQueue.@Nullable Entry atWork(Pipeline pipeline) {
-    SliceQueue.Entry entry = pipeline.entry;
+  private static SliceQueue.@Nullable Entry atWork(SlotHandle handle) {
+    SliceQueue.Entry entry = handle.entry;
     return entry != null
             && (entry.state() == SliceQueue.State.RUNNING || entry.state() == SliceQueue.State.LATE)
         ? entry
@@ -217,29 +217,29 @@ public final class SliceGate {
   }
 
   @GuardedBy("lock")
-  private void remove(Pipeline pipeline, SliceQueue.Entry entry, long now) {
+  private void remove(SlotHandle handle, SliceQueue.Entry entry, long now) {
     queue.remove(entry, now);
-    pipelines.remove(entry);
-    pipeline.entry = null;
+    handles.remove(entry);
+    handle.entry = null;
     changed(now);
   }
 
   /// Waits until the pipeline has a slot. If it is abandoned first, it is removed from the queue.
   @GuardedBy("lock")
-  private long awaitSlot(Pipeline pipeline, SliceQueue.Entry entry, long since) {
+  private long awaitSlot(SlotHandle handle, SliceQueue.Entry entry, long since) {
     changed(since);
     long now = since;
-    while (entry.state() == SliceQueue.State.WAITING && !pipeline.abandoned) {
+    while (entry.state() == SliceQueue.State.WAITING && !handle.abandoned) {
       long nanos = Math.max(queue.nextRevokeNanos(now) - now, MIN_WAIT_NANOS);
       // Interrupts are ignored, because tasks are stopped by cancellation.
-      Waits.uninterrupted(() -> pipeline.changed.awaitNanos(nanos));
+      Waits.uninterrupted(() -> handle.changed.awaitNanos(nanos));
       now = clock.nanoTime();
       if (queue.revokeLate(now)) {
         changed(now);
       }
     }
     if (entry.state() == SliceQueue.State.WAITING) {
-      remove(pipeline, entry, now);
+      remove(handle, entry, now);
     }
     return now - since;
   }
@@ -247,14 +247,14 @@ public final class SliceGate {
   @GuardedBy("lock")
   private void changed(long now) {
     for (SliceQueue.Entry entry : queue.grant(now)) {
-      Pipeline granted = Objects.requireNonNull(pipelines.get(entry));
+      SlotHandle granted = Objects.requireNonNull(handles.get(entry));
       granted.slot = entry.slot();
       granted.changed.signal();
     }
     queue.plan(now);
     contended = queue.contended();
     if (contended) {
-      pipelines.values().forEach(Pipeline::unpark);
+      handles.values().forEach(SlotHandle::unpark);
     }
   }
 
@@ -263,7 +263,7 @@ public final class SliceGate {
     lock.lock();
     try {
       queue.verify();
-      Check.that(pipelines.size() >= queue.waiting() + queue.running(), "pipelines are missing");
+      Check.that(handles.size() >= queue.waiting() + queue.running(), "pipelines are missing");
     } finally {
       lock.unlock();
     }

@@ -32,8 +32,8 @@ import java.util.concurrent.TimeUnit;
 /// are RUNNING, and after [#grant] no slot is free while a pipeline is WAITING.
 ///
 /// **Order.** A job's level depends on the CPU time that its pipelines have used on this worker
-/// ([Levels]), and [JobAccounts] chooses the next level and job. Within a job the oldest pipeline
-/// goes first, so that the parts of a result arrive in order.
+/// ([QueueLevels]), and [JobCpuAccounting] chooses the next level and job. Within a job the oldest
+/// pipeline goes first, so that the parts of a result arrive in order.
 ///
 /// **Preemption.** A running pipeline yields at the end of its quantum if a waiting one ranks ahead
 /// of it. Within its quantum, it yields only to a higher-ranked pipeline that can't wait. That is
@@ -66,7 +66,7 @@ final class SliceQueue {
 
   /// The queue's state for one pipeline.
   static final class Entry {
-    private final JobAccount account;
+    private final JobCpuUsage usage;
     private final long arrival;
     private State state = State.WAITING;
     private int slot;
@@ -77,8 +77,8 @@ final class SliceQueue {
     private long heldNanos; // unreported time before heldFromNanos
     private volatile long lookNanos;
 
-    private Entry(JobAccount account, long arrival) {
-      this.account = account;
+    private Entry(JobCpuUsage usage, long arrival) {
+      this.usage = usage;
       this.arrival = arrival;
     }
 
@@ -93,7 +93,7 @@ final class SliceQueue {
 
     /// The level of its job.
     int level() {
-      return account.level;
+      return usage.level;
     }
 
     /// The time at which the pipeline must next check whether to yield. Any thread may read it.
@@ -107,12 +107,12 @@ final class SliceQueue {
     }
 
     private long quantumEndNanos() {
-      return sliceNanos + Levels.quantumNanos(account.level);
+      return sliceNanos + QueueLevels.quantumNanos(usage.level);
     }
   }
 
   private final int slots;
-  private final JobAccounts accounts;
+  private final JobCpuAccounting accounting;
   private final Comparator<Entry> order;
   private final List<Entry> entries = new ArrayList<>();
   private final BitSet taken = new BitSet();
@@ -125,24 +125,24 @@ final class SliceQueue {
   SliceQueue(int slots, long now) {
     Check.that(slots > 0, "%d slots", slots);
     this.slots = slots;
-    this.accounts = new JobAccounts(slots, now);
+    this.accounting = new JobCpuAccounting(slots, now);
     this.order =
-        Comparator.<Entry, JobAccount>comparing(entry -> entry.account, accounts.order)
+        Comparator.<Entry, JobCpuUsage>comparing(entry -> entry.usage, accounting.order)
             .thenComparingLong(entry -> entry.arrival);
   }
 
   private void settle(long now) {
-    accounts.settle(now, waiting > 0);
+    accounting.chargeRunningJobs(now, waiting > 0);
   }
 
   /// Adds a new pipeline in the WAITING state.
   Entry add(JobId job, Priority priority, long now) {
     settle(now);
-    JobAccount account = accounts.open(job, priority);
-    Entry entry = new Entry(account, ++arrivals);
+    JobCpuUsage usage = accounting.open(job, priority);
+    Entry entry = new Entry(usage, ++arrivals);
     entries.add(entry);
-    accounts.want(account);
-    count(account, State.WAITING, 1);
+    accounting.want(usage);
+    count(usage, State.WAITING, 1);
     return entry;
   }
 
@@ -153,13 +153,13 @@ final class SliceQueue {
     while (running < slots && waiting > 0) {
       Entry next =
           entries.stream().filter(entry -> entry.state == State.WAITING).min(order).orElseThrow();
-      accounts.dispatched(next.account);
+      accounting.dispatched(next.usage);
       move(next, State.RUNNING, now);
       next.cameBack = false;
       next.asked = false;
       next.sliceNanos = now;
       next.lookNanos = next.quantumEndNanos();
-      next.account.turn = ++turns;
+      next.usage.turn = ++turns;
       granted.add(next);
     }
     return granted;
@@ -173,7 +173,7 @@ final class SliceQueue {
     long held = entry.heldNanos(now);
     entry.heldNanos = 0;
     entry.heldFromNanos = now;
-    accounts.report(entry.account, held, cpuNanos, waiting > 0);
+    accounting.report(entry.usage, held, cpuNanos, waiting > 0);
   }
 
   /// Whether a pipeline that is RUNNING or LATE has to give way now.
@@ -183,11 +183,11 @@ final class SliceQueue {
   }
 
   private boolean mustYield(Entry entry, long now) {
-    return claimants(entry, now) > 0;
+    return waitersAhead(entry, now) > 0;
   }
 
   /// The number of waiting pipelines to which this one has to give way.
-  private int claimants(Entry entry, long now) {
+  private int waitersAhead(Entry entry, long now) {
     int count = 0;
     boolean over = now - entry.quantumEndNanos() >= 0;
     for (Entry other : entries) {
@@ -201,15 +201,15 @@ final class SliceQueue {
   }
 
   private static boolean cannotWaitFor(Entry running, Entry other) {
-    long less = running.account.chargedNanos() - other.account.chargedNanos();
-    return other.cameBack || (other.account.level == 0 && less >= Levels.SMALL_QUANTUM_NANOS);
+    long less = running.usage.chargedNanos() - other.usage.chargedNanos();
+    return other.cameBack || (other.usage.level == 0 && less >= QueueLevels.SMALL_QUANTUM_NANOS);
   }
 
   /// Begins another quantum in the same slot, when the last one is over.
   void renew(Entry entry, long now) {
     Check.that(entry.state == State.RUNNING, "renewed in %s", entry.state);
     if (now - entry.quantumEndNanos() >= 0) {
-      accounts.dispatched(entry.account);
+      accounting.dispatched(entry.usage);
       entry.sliceNanos = now;
     }
   }
@@ -246,10 +246,10 @@ final class SliceQueue {
     Check.that(entry.state != State.GONE, "ended twice");
     settle(now);
     move(entry, State.GONE, now);
-    accounts.report(entry.account, entry.heldNanos, 0, false);
+    accounting.report(entry.usage, entry.heldNanos, 0, false);
     entry.heldNanos = 0;
     entries.remove(entry);
-    accounts.close(entry.account);
+    accounting.close(entry.usage);
   }
 
   /// Revokes the slots of pipelines that are overdue to yield, but only as many as waiting
@@ -263,7 +263,7 @@ final class SliceQueue {
     for (Entry entry : entries) {
       if (entry.state == State.RUNNING
           && now - entry.lookNanos >= LATE_NANOS
-          && revoked < claimants(entry, now)) {
+          && revoked < waitersAhead(entry, now)) {
         move(entry, State.LATE, now);
         revoked++;
       }
@@ -298,7 +298,7 @@ final class SliceQueue {
   /// Returns the earliest time at which [#revokeLate] may have work to do, if nothing changes
   /// before then.
   long nextRevokeNanos(long now) {
-    long soonest = Levels.QUANTUM_NANOS;
+    long soonest = QueueLevels.QUANTUM_NANOS;
     for (Entry entry : entries) {
       if (entry.state == State.RUNNING) {
         soonest = Math.min(soonest, entry.lookNanos + LATE_NANOS - now);
@@ -321,7 +321,7 @@ final class SliceQueue {
   }
 
   private void move(Entry entry, State to, long now) {
-    JobAccount account = entry.account;
+    JobCpuUsage usage = entry.usage;
     if (entry.state == State.RUNNING) {
       entry.heldNanos += now - entry.heldFromNanos;
       taken.clear(entry.slot);
@@ -331,22 +331,22 @@ final class SliceQueue {
       taken.set(entry.slot);
     }
     if (to == State.WAITING) {
-      accounts.want(account);
+      accounting.want(usage);
     }
-    count(account, entry.state, -1);
-    count(account, to, 1);
+    count(usage, entry.state, -1);
+    count(usage, to, 1);
     entry.state = to;
     entry.heldFromNanos = now;
   }
 
-  private void count(JobAccount account, State state, int by) {
+  private void count(JobCpuUsage usage, State state, int by) {
     switch (state) {
       case WAITING -> {
-        account.waiting += by;
+        usage.waiting += by;
         waiting += by;
       }
       case RUNNING -> {
-        account.running += by;
+        usage.running += by;
         running += by;
       }
       case LATE -> late += by;
@@ -362,32 +362,30 @@ final class SliceQueue {
     Check.that(taken.cardinality() == running && taken.length() <= slots + 1, "slots %s", taken);
     Check.that(count(State.LATE) == late, "%d late", late);
     Check.that(count(State.GONE) == 0, "one that ended is still there");
-    Map<JobAccount, List<Entry>> byJob = new LinkedHashMap<>();
+    Map<JobCpuUsage, List<Entry>> byJob = new LinkedHashMap<>();
     for (Entry entry : entries) {
-      byJob.computeIfAbsent(entry.account, _ -> new ArrayList<>()).add(entry);
+      byJob.computeIfAbsent(entry.usage, _ -> new ArrayList<>()).add(entry);
     }
-    byJob.forEach((account, all) -> {
+    byJob.forEach((usage, all) -> {
       long held = 0;
       int wanting = 0;
       int having = 0;
       for (Entry entry : all) {
-        held += entry.heldNanos(accounts.settledNanos());
+        held += entry.heldNanos(accounting.settledNanos());
         wanting += entry.state == State.WAITING ? 1 : 0;
         having += entry.state == State.RUNNING ? 1 : 0;
       }
       Check.that(
-          account.pipelines == all.size()
-              && account.waiting == wanting
-              && account.running == having,
+          usage.pipelines == all.size() && usage.waiting == wanting && usage.running == having,
           "job %s: %d of %d pipelines, %d waiting, %d running",
-          account.job,
+          usage.job,
           all.size(),
-          account.pipelines,
+          usage.pipelines,
           wanting,
           having);
-      accounts.verify(account, held);
+      accounting.verify(usage, held);
     });
-    accounts.verify(byJob.keySet());
+    accounting.verify(byJob.keySet());
   }
 
   private long count(State state) {

@@ -3,9 +3,9 @@
 ///
 /// Start with [dev.millrace.worker.slice.SliceQueue], which makes the decisions and has no threads
 /// or clock. [dev.millrace.worker.slice.SliceGate] adds the lock and the waiting. Each task attempt
-/// has a `Pipeline`: it calls `enter` to get a slot, `yieldIfDue` regularly while it computes, and
-/// `leave` when it is done. `JobAccounts` charges the time to the attempt's job, which determines
-/// its level in `Levels`.
+/// has a `SlotHandle`: it calls `enter` to get a slot, `yieldIfDue` regularly while it computes,
+/// and `leave` when it is done. `JobCpuAccounting` charges the time to the attempt's job, which
+/// determines its level in `QueueLevels`.
 @NullMarked
 package dev.millrace.worker.slice;
 

@@ -163,9 +163,9 @@ final class StepFolders implements AutoCloseable {
   }
 
   /// Returns what the command has changed. All of its processes must have ended.
-  Changes changes() {
+  ChangeDetector changes() {
     return explained(() -> {
-      var changes = new Changes(paths);
+      var changes = new ChangeDetector(paths);
       TreeEntry root = copy == null ? tree.root() : copy.root();
       for (Step.Bind bind : step.writableBinds()) {
         TreeEntry after =
@@ -194,7 +194,7 @@ final class StepFolders implements AutoCloseable {
       T result = work.get();
       requireIntact();
       return result;
-    } catch (Errno.Refusal | MillraceException e) {
+    } catch (Errno.ErrnoException | MillraceException e) {
       requireIntact();
       throw e;
     }

@@ -87,12 +87,12 @@ public final class StepRun {
       }
       Optional<StoredFile> stdin = step.stdin().map(file -> open(data, file));
       int status = container.run(root, command(unpacked), variables(unpacked), stdin);
-      Changes changes = folders.changes();
+      ChangeDetector changes = folders.changes();
       return new StepReport(
           status,
           stdout.asStream(),
           stderr.asStream(),
-          folders.explained(() -> writer.store(changes.fresh())),
+          folders.explained(() -> writer.store(changes.newFiles())),
           changes.copied(),
           changes.removed(),
           snapshot.opened());

@@ -12,7 +12,7 @@ import dev.millrace.model.JobVersions;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Stored;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.WriteOrder;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.task.StepReport;
 import dev.millrace.model.task.StepReport.Written;
 import dev.millrace.model.task.TaskOrder;
@@ -87,14 +87,14 @@ public final class StepWriter implements AutoCloseable {
 
   /// Stores the files that aren't in the store yet. Files of up to 4 KiB travel inside the report,
   /// as far as it has space, and so need no chunk and no disk sync of their own.
-  List<Written> store(List<Changes.Fresh> files) {
+  List<Written> store(List<ChangeDetector.NewFile> files) {
     List<Written> written = new ArrayList<>();
-    List<Changes.Fresh> inline = new ArrayList<>();
-    List<Changes.Fresh> small = new ArrayList<>();
-    List<Changes.Fresh> large = new ArrayList<>();
+    List<ChangeDetector.NewFile> inline = new ArrayList<>();
+    List<ChangeDetector.NewFile> small = new ArrayList<>();
+    List<ChangeDetector.NewFile> large = new ArrayList<>();
     Set<Version> used = new HashSet<>();
     long inlineBytes = 0;
-    for (Changes.Fresh file : files) {
+    for (ChangeDetector.NewFile file : files) {
       long sizeBytes = file.content().sizeBytes();
       // Of several hard links to an uploaded file, only one can have its chunks.
       if (file.content().source().orElse(null) instanceof Version early && used.add(early)) {
@@ -112,7 +112,7 @@ public final class StepWriter implements AutoCloseable {
     return written;
   }
 
-  private Written store(Changes.Fresh file, boolean inline) {
+  private Written store(ChangeDetector.NewFile file, boolean inline) {
     Version version = new Version(file.key(), inline, true, () -> {});
     long sizeBytes = file.content().sizeBytes();
     if (sizeBytes > 0) {
@@ -136,7 +136,7 @@ public final class StepWriter implements AutoCloseable {
 
   /// One new version. Its writer starts with the first byte. Thread-safe.
   final class Version extends BlockOutput implements Upload, StoredFile {
-    private final WriteOrder output;
+    private final VersionWriteSpec output;
     private final Runnable whenEnded;
     private @Nullable ContentWriter writer;
     private ContentWriter.@Nullable Written written;
@@ -144,14 +144,15 @@ public final class StepWriter implements AutoCloseable {
     private boolean discarded;
 
     private Version(ObjectKey key, boolean inline, boolean md5, Runnable whenEnded) {
-      WriteOrder job = order.output();
+      VersionWriteSpec job = order.output();
       VersionId id =
           JobVersions.ofFile(
               order.job().job(),
               order.task().task(),
               order.tried().number(),
               nextIndex.getAndIncrement());
-      this.output = new WriteOrder(job.bucket(), key, id, job.dataKey(), 0, inline, md5, false);
+      this.output =
+          new VersionWriteSpec(job.bucket(), key, id, job.dataKey(), 0, inline, md5, false);
       this.whenEnded = whenEnded;
       versions.add(this);
     }

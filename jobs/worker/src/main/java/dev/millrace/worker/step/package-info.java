@@ -4,7 +4,7 @@
 /// Start with [dev.millrace.worker.step.StepRun]. It attaches the step's binds from a `Snapshot` to
 /// a [dev.millrace.worker.scratch.ScratchTree], and mounts a few of the tree's folders in the
 /// sandbox (`MountPoints`). Without FUSE it mounts a `TreeCopy` instead. When the command has
-/// ended, `Changes` compares each writable bind with the snapshot, and
+/// ended, `ChangeDetector` compares each writable bind with the snapshot, and
 /// [dev.millrace.worker.step.StepWriter] stores the new bytes and builds the task's report.
 ///
 /// If the store or the disk fails while the command runs, the task must fail. The command only sees

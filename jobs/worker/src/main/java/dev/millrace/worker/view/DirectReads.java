@@ -23,7 +23,7 @@ final class DirectReads {
   private final Map<String, Long> readBytes = new ConcurrentHashMap<>();
 
   /// Whether a file that is being opened should bypass the page cache.
-  boolean suits(String path, long sizeBytes) {
+  boolean shouldBypassCache(String path, long sizeBytes) {
     return sizeBytes >= MIN_BYTES
         && !COMPRESSED.matcher(path).matches()
         && readBytes.getOrDefault(path, 0L) < DIRECT_SCANS * sizeBytes;

@@ -10,7 +10,7 @@ public final class EmptyInputs {
   private final View view;
   private final RunFiles files = new RunFiles();
 
-  EmptyInputs(PlacedView placed, Path folder, String inside) {
+  EmptyInputs(MountedView placed, Path folder, String inside) {
     this.view = placed.view();
     files.set(Subprocess.INPUTS, inside);
     files.add(view, folder, inside, placed::close);
@@ -23,7 +23,7 @@ public final class EmptyInputs {
 
   /// Makes the inputs visible. Call this once, before the process looks for any of them.
   public void fill(Map<String, StoredFile> inputs) {
-    WithPaths.requireFiles(inputs.keySet(), "input");
+    WithOptionFiles.requireFiles(inputs.keySet(), "input");
     view.fill(inputs);
   }
 }

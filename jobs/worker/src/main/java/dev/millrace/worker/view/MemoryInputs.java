@@ -71,7 +71,7 @@ final class MemoryInputs {
     this.randomNames = randomNames;
   }
 
-  /// The inputs of one run. The caller must call [#empty] once the run has ended.
+  /// The inputs of one run. The caller must call [#deleteFiles] once the run has ended.
   final class Copy {
     private final Path folder;
     private final Collection<String> names;
@@ -99,7 +99,7 @@ final class MemoryInputs {
     }
 
     /// Deletes the files, and returns whether the folder can take the inputs of another run.
-    boolean empty() {
+    boolean deleteFiles() {
       try {
         for (String name : names) {
           Files.delete(folder.resolve(name));
@@ -121,7 +121,8 @@ final class MemoryInputs {
   /// Copies the inputs of one run. Returns nothing if they are too large, if there is no memory for
   /// them, or if one can't be read. A damaged input must only fail a command that reads it.
   ///
-  /// @param emptyFolders supplies a reusable folder that [Copy#empty] has emptied, if there is one
+  /// @param emptyFolders supplies a reusable folder that [Copy#deleteFiles] has emptied, if there
+  ///   is one
   /// @throws MillraceException CANCELLED
   Optional<Copy> copy(Map<String, StoredFile> inputs, Supplier<Optional<Path>> emptyFolders) {
     long sizeBytes = inputs.values().stream().mapToLong(StoredFile::sizeBytes).sum();
@@ -217,7 +218,7 @@ final class MemoryInputs {
     }
   }
 
-  /// Removes a folder that [Copy#empty] has left.
+  /// Removes a folder that [Copy#deleteFiles] has left.
   static void removeFolder(Path folder) {
     if (isOwnFolder(folder.resolveSibling(""))) {
       Folders.remove(folder);

@@ -12,9 +12,9 @@ import java.util.Optional;
 
 /// The stored files that one run of a command sees. Not thread-safe.
 public final class RunFiles implements AutoCloseable {
-  private record Shown(Runnable check, Runnable end) {}
+  private record ExposedFile(Runnable check, Runnable end) {}
 
-  private final List<Shown> shown = new ArrayList<>();
+  private final List<ExposedFile> exposedFiles = new ArrayList<>();
   private final List<ReadOnlyFolder> folders = new ArrayList<>();
   private final Map<String, String> environment = new HashMap<>();
 
@@ -32,8 +32,8 @@ public final class RunFiles implements AutoCloseable {
   }
 
   /// @param end runs when the run has ended, also when this call fails
-  void add(PlacedView placed, String inside, TaskContext context, Runnable end) {
-    shown.add(new Shown(readCheck(placed.view()), end));
+  void add(MountedView placed, String inside, TaskContext context, Runnable end) {
+    exposedFiles.add(new ExposedFile(readCheck(placed.view()), end));
     folders.add(new ReadOnlyFolder(placed.folder(context), inside));
   }
 
@@ -44,7 +44,7 @@ public final class RunFiles implements AutoCloseable {
 
   /// @param check throws if the run may not have been able to read the folder's files
   void add(Path folder, String inside, Runnable check, Runnable end) {
-    shown.add(new Shown(check, end));
+    exposedFiles.add(new ExposedFile(check, end));
     folders.add(new ReadOnlyFolder(folder, inside));
   }
 
@@ -75,11 +75,11 @@ public final class RunFiles implements AutoCloseable {
   /// Throws the error of any read that failed during the run. The command only got an error number,
   /// and may have mistaken it for the end of the file.
   public void requireGoodReads() {
-    shown.forEach(one -> one.check().run());
+    exposedFiles.forEach(one -> one.check().run());
   }
 
   @Override
   public void close() {
-    shown.forEach(one -> one.end().run());
+    exposedFiles.forEach(one -> one.end().run());
   }
 }

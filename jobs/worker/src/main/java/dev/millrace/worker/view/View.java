@@ -96,7 +96,7 @@ final class View implements FileTree, AutoCloseable {
 
   private StoredFile noted(String path) {
     if (!paths.contains(path)) {
-      throw Errno.ENOENT.refusal();
+      throw Errno.ENOENT.errnoException();
     }
     try {
       return file(path);
@@ -143,7 +143,7 @@ final class View implements FileTree, AutoCloseable {
         forRanges
             ? cache.openForRanges(file.sizeBytes(), source)
             : cache.open(file.sizeBytes(), source);
-    boolean direct = forRanges && directReads.suits(path, file.sizeBytes());
+    boolean direct = forRanges && directReads.shouldBypassCache(path, file.sizeBytes());
     return new Handle() {
       @Override
       public boolean bypassesPageCache() {

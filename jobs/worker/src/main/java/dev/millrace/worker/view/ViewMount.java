@@ -66,7 +66,7 @@ final class ViewMount implements FileTree, AutoCloseable {
   private View view(String path) {
     View view = views.get(path.split("[./]", 2)[0]);
     if (view == null) {
-      throw Errno.ENOENT.refusal();
+      throw Errno.ENOENT.errnoException();
     }
     return view;
   }

@@ -65,8 +65,8 @@ public final class Views implements AutoCloseable {
   /// The mounts and caches, which are created on first use.
   private record Place(
       Path folder, ViewMount mount, ViewMount uncached, BlockCache cache, MemoryInputs memory) {
-    PlacedView add(View view, ViewMount target) {
-      return new PlacedView(view, randomName(), target, folder);
+    MountedView add(View view, ViewMount target) {
+      return new MountedView(view, randomName(), target, folder);
     }
   }
 
@@ -80,15 +80,15 @@ public final class Views implements AutoCloseable {
 
   /// The views of one job. Its fields are guarded by the lock of [Views].
   private static final class OfJob {
-    final Deque<PlacedView> emptyInputs = new ArrayDeque<>();
+    final Deque<MountedView> emptyInputs = new ArrayDeque<>();
     final Deque<Path> emptyInMemory = new ArrayDeque<>();
-    @Nullable PlacedView with;
+    @Nullable MountedView with;
     int runs;
     boolean ended;
     boolean usedLately;
 
     void close() {
-      emptyInputs.forEach(PlacedView::close);
+      emptyInputs.forEach(MountedView::close);
       emptyInMemory.forEach(MemoryInputs::removeFolder);
       if (with != null) {
         with.close();
@@ -129,7 +129,7 @@ public final class Views implements AutoCloseable {
   /// @param unsandboxed whether the run has no sandbox
   /// @throws MillraceException when a copy fails
   public RunFiles show(
-      Optional<InputFile> input, WithPaths with, boolean unsandboxed, TaskContext context) {
+      Optional<InputFile> input, WithOptionFiles with, boolean unsandboxed, TaskContext context) {
     RunFiles files = new RunFiles();
     try {
       if (context.inputGroup().isEmpty()) {
@@ -153,8 +153,8 @@ public final class Views implements AutoCloseable {
     if (inputs.isEmpty()) {
       return files;
     }
-    WithPaths.requireFiles(inputs.keySet(), "input");
-    PlacedView placed = placeEmpty();
+    WithOptionFiles.requireFiles(inputs.keySet(), "input");
+    MountedView placed = placeEmpty();
     placed.view().fill(inputs);
     try {
       files.set(Subprocess.INPUTS, INPUT_FOLDER);
@@ -168,7 +168,7 @@ public final class Views implements AutoCloseable {
 
   /// Makes a folder that gets its inputs later. Absent when FUSE does not work.
   public Optional<EmptyInputs> showLater() {
-    PlacedView placed = placeEmpty();
+    MountedView placed = placeEmpty();
     Optional<Path> folder = placed.mounted();
     if (folder.isEmpty()) {
       placed.close();
@@ -176,7 +176,7 @@ public final class Views implements AutoCloseable {
     return folder.map(path -> new EmptyInputs(placed, path, INPUT_FOLDER));
   }
 
-  private PlacedView placeEmpty() {
+  private MountedView placeEmpty() {
     return place(
         List.of(),
         path -> {
@@ -204,7 +204,7 @@ public final class Views implements AutoCloseable {
     }
     View view = new View(byName, here.cache());
     if (byName.values().stream().mapToLong(StoredFile::sizeBytes).sum() > SMALL_INPUT_BYTES) {
-      PlacedView placed = here.add(view, here.mount());
+      MountedView placed = here.add(view, here.mount());
       files.markSingleUse();
       files.add(
           placed,
@@ -217,7 +217,7 @@ public final class Views implements AutoCloseable {
       return;
     }
     OfJob job = beginRun(context.job());
-    PlacedView placed = takeFolder(job, view);
+    MountedView placed = takeFolder(job, view);
     files.add(
         placed,
         INPUT_FOLDER,
@@ -263,20 +263,20 @@ public final class Views implements AutoCloseable {
   }
 
   private void returnMemoryFolder(OfJob job, MemoryInputs.Copy copy) {
-    if (copy.empty()) {
+    if (copy.deleteFiles()) {
       synchronized (this) {
         job.emptyInMemory.push(copy.folder());
       }
     }
   }
 
-  private synchronized PlacedView takeFolder(OfJob job, View view) {
+  private synchronized MountedView takeFolder(OfJob job, View view) {
     return job.emptyInputs.isEmpty()
         ? place().add(view, place().uncached())
         : job.emptyInputs.pop().next(view);
   }
 
-  private void returnFolder(OfJob job, PlacedView placed) {
+  private void returnFolder(OfJob job, MountedView placed) {
     if (placed.empty()) {
       synchronized (this) {
         job.emptyInputs.push(placed);
@@ -305,11 +305,11 @@ public final class Views implements AutoCloseable {
     addInputs(files, byName, unsandboxed, context, () -> {});
   }
 
-  private void addWith(RunFiles files, WithPaths with, TaskContext context) {
+  private void addWith(RunFiles files, WithOptionFiles with, TaskContext context) {
     Function<String, StoredFile> finder =
         path -> context.openWith(Objects.requireNonNull(with.files().get(path)));
     OfJob job;
-    PlacedView placed;
+    MountedView placed;
     synchronized (this) {
       var _ = place(); // fails before the run is counted
       job = beginRun(context.job());
@@ -324,7 +324,7 @@ public final class Views implements AutoCloseable {
     files.add(placed, WITH_FOLDER, context, () -> endRun(job));
   }
 
-  private synchronized PlacedView place(
+  private synchronized MountedView place(
       Collection<String> paths, Function<String, StoredFile> finder) {
     Place here = place();
     return here.add(new View(paths, finder, here.cache()), here.mount());

@@ -1,7 +1,7 @@
 /// Lets commands open stored files by path, through FUSE or else as copies.
 ///
 /// Start with `Views`. For each run it builds a read-only `View` of the inputs or `--with` files,
-/// and `PlacedView` gives it a local folder in the `ViewMount`, or a `ViewCopy` if FUSE doesn't
+/// and `MountedView` gives it a local folder in the `ViewMount`, or a `ViewCopy` if FUSE doesn't
 /// work. The smallest inputs are copied to a tmpfs by `MemoryInputs` instead. The resulting
 /// `RunFiles` lists the folders for the sandbox. After the run, the caller must call its
 /// `requireGoodReads`, because a command may ignore a failed read.

@@ -96,13 +96,13 @@ final class InputCutterTest {
     for (int i = 0; i <= cuts.size(); i++) {
       long from = i == 0 ? 0 : cuts.get(i - 1);
       long to = i < cuts.size() ? cuts.get(i) : text.length();
-      Portion portion = cutter.portion(input, new Segment(0, "in", from, to - from), context);
-      Segment segment = portion.segment();
+      InputSlice slice = cutter.slice(input, new Segment(0, "in", from, to - from), context);
+      Segment segment = slice.segment();
       if (segment.lengthBytes() > 0) {
         assertThat(segment.offset()).isEqualTo(done);
         done += segment.lengthBytes();
         byte[] rows = Arrays.copyOfRange(input.bytes, (int) segment.offset(), (int) done);
-        portion
+        slice
             .check()
             .ifPresent(check -> {
               check.take(rows, rows.length);
@@ -224,11 +224,11 @@ final class InputCutterTest {
   @Test
   void aByteOrderMarkDoesNotHideTheFirstQuote() {
     String header = "\u00ef\u00bb\u00bf\"a\nb\",c\n";
-    Portion portion =
+    InputSlice slice =
         new InputCutter(new Cut(Unit.CSV, 1, ""), ProgramSettings.NONE)
-            .portion(new OneInput(header + "1,2\n"), new Segment(0, "in", 0, 1), context);
-    assertThat(portion.headerBytes()).isEqualTo(header.length());
-    assertThat(portion.needsRun()).isFalse();
+            .slice(new OneInput(header + "1,2\n"), new Segment(0, "in", 0, 1), context);
+    assertThat(slice.headerBytes()).isEqualTo(header.length());
+    assertThat(slice.needsRun()).isFalse();
   }
 
   @Test

@@ -31,10 +31,10 @@ import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.WithFiles;
 import dev.millrace.model.WrappedKey;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.task.TaskOrder;
@@ -46,10 +46,10 @@ import dev.millrace.wire.access.Access;
 import dev.millrace.wire.access.ChunkUse;
 import dev.millrace.wire.access.Grant;
 import dev.millrace.wire.access.TransferCalls;
+import dev.millrace.wire.crypto.MasterKeys;
+import dev.millrace.wire.crypto.WorkPermit;
 import dev.millrace.wire.keys.KeyCalls;
 import dev.millrace.wire.peer.Procedure;
-import dev.millrace.wire.seal.MasterKeys;
-import dev.millrace.wire.seal.Permit;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -104,14 +104,14 @@ final class JobKeysTest {
         Optional.empty());
   }
 
-  private Permit permit() {
-    return worker.seals().open(job.id(), cluster.sealed(worker, order).keys()).permit();
+  private WorkPermit permit() {
+    return worker.sessionKeys().decrypt(job.id(), cluster.encrypted(worker, order).keys()).permit();
   }
 
   private static <Q, A> A ask(
       KeylessCluster.Host host,
       Procedure<KeyCalls.Permitted<Q>, A> procedure,
-      Permit permit,
+      WorkPermit permit,
       Q request) {
     return host.node()
         .callLeader(procedure, new KeyCalls.Permitted<>(permit, request), KeyCalls.TIMEOUT);
@@ -146,12 +146,12 @@ final class JobKeysTest {
 
   @Test
   void keysOpenOnlyForTheirWorkerAndTheirJob() {
-    TaskOrder sealed = cluster.sealed(worker, order);
-    TaskOrder ofOtherJob = cluster.order(otherJob, TASK).withKeys(sealed.keys());
-    byte[] changed = sealed.keys().toArray();
+    TaskOrder encrypted = cluster.encrypted(worker, order);
+    TaskOrder ofOtherJob = cluster.order(otherJob, TASK).withKeys(encrypted.keys());
+    byte[] changed = encrypted.keys().toArray();
     changed[changed.length / 2] ^= 1;
 
-    assertFails(UNAVAILABLE, () -> cluster.other.data().of(sealed).open(input.stored()));
+    assertFails(UNAVAILABLE, () -> cluster.other.data().of(encrypted).open(input.stored()));
     assertFails(UNAVAILABLE, () -> worker.data().of(ofOtherJob).open(input.stored()));
     assertFails(
         UNAVAILABLE,
@@ -196,7 +196,8 @@ final class JobKeysTest {
 
   @Test
   void aPermitHoldsForOneNodeAndOneJob() {
-    Permit renamed = new Permit(BUCKET, JobVersions.answer(otherJob.id()), 1, permit().proof());
+    WorkPermit renamed =
+        new WorkPermit(BUCKET, JobVersions.resultVersionId(otherJob.id()), 1, permit().proof());
 
     assertFails(ACCESS_DENIED, () -> ask(worker, KeyCalls.INPUT, renamed, 0L));
     assertFails(ACCESS_DENIED, () -> ask(worker, KeyCalls.DISCARD, renamed, List.of()));
@@ -214,10 +215,10 @@ final class JobKeysTest {
     JobKeys ofWorker =
         new LeaderJobKeys(worker.node(), worker.node(), KeylessCluster.EPOCH, cluster.clock);
 
-    assertFails(ErrorCode.STALE_EPOCH, () -> deposed.sealedFor(host, order));
-    assertFails(ACCESS_DENIED, () -> ofWorker.sealedFor(host, order));
+    assertFails(ErrorCode.STALE_EPOCH, () -> deposed.encryptKeysFor(host, order));
+    assertFails(ACCESS_DENIED, () -> ofWorker.encryptKeysFor(host, order));
     assertFails(
-        ACCESS_DENIED, () -> cluster.sealed(worker, cluster.order(job, TASK, carried(secret))));
+        ACCESS_DENIED, () -> cluster.encrypted(worker, cluster.order(job, TASK, carried(secret))));
   }
 
   @Test
@@ -262,7 +263,7 @@ final class JobKeysTest {
 
   @Test
   void aWorkerThatStartsAgainGetsNewKeysAtOnce() {
-    cluster.sealed(cluster.start(23, 1), order);
+    cluster.encrypted(cluster.start(23, 1), order);
 
     assertWorks(cluster.data(cluster.start(23, 2), order));
   }
@@ -289,8 +290,9 @@ final class JobKeysTest {
     cluster.keys.addKey();
     Job later = cluster.accept(PROGRAM, secret);
 
-    Permit forged =
-        Permit.issue(stolen, worker.node().self(), BUCKET, JobVersions.answer(later.id()));
+    WorkPermit forged =
+        WorkPermit.issue(
+            stolen, worker.node().self(), BUCKET, JobVersions.resultVersionId(later.id()));
 
     assertFails(ACCESS_DENIED, () -> ask(worker, KeyCalls.INPUT, forged, 0L));
   }
@@ -308,7 +310,7 @@ final class JobKeysTest {
 
     cancelJob();
 
-    assertFails(ErrorCode.CANCELLED, () -> cluster.sealed(worker, order));
+    assertFails(ErrorCode.CANCELLED, () -> cluster.encrypted(worker, order));
     assertFails(ErrorCode.CANCELLED, () -> data.input(named(0, input)));
   }
 
@@ -319,11 +321,12 @@ final class JobKeysTest {
             new Program.Executable("cat", Program.Cut.LINES, Optional.empty(), false, List.of()),
             input);
     TaskOrder run = cluster.order(command, TASK, carried(input));
-    Permit permit = worker.seals().open(command.id(), cluster.sealed(worker, run).keys()).permit();
+    WorkPermit permit =
+        worker.sessionKeys().decrypt(command.id(), cluster.encrypted(worker, run).keys()).permit();
     cluster.catalog.execute(TestCommands.endJob(command.id(), JobState.CANCELLED, "cancelled"));
     cluster.clock.advanceMillis(10_000);
 
-    Permit begun = ask(worker, KeyCalls.BEGIN_LOG, permit, Done.DONE).permit();
+    WorkPermit begun = ask(worker, KeyCalls.BEGIN_LOG, permit, Done.DONE).permit();
     var empty = new Content.Chunked(Manifest.EMPTY);
     Stored log = Stored.plain(0, "", empty, command.sessionKey(), Optional.of(command.id()));
     ask(worker, KeyCalls.COMMIT_LOG, permit, new KeyCalls.WrittenLog(begun, TASK, 1, log));
@@ -335,8 +338,8 @@ final class JobKeysTest {
   @Test
   void aResultNamesOnlyChunksThatItsTaskHasWritten() {
     TaskOrder neighbour = cluster.order(job, new TaskId(0, 1));
-    WriteOrder itsFile =
-        new WriteOrder(
+    VersionWriteSpec itsFile =
+        new VersionWriteSpec(
             BUCKET,
             new ObjectKey("answer/a"),
             JobVersions.ofFile(job.id(), 1, 1, 0),
@@ -416,8 +419,8 @@ final class JobKeysTest {
 
   @Test
   void aLogNamesNoForeignChunkVersionOrDamagedKey() {
-    Permit begun = ask(worker, KeyCalls.BEGIN_LOG, permit(), Done.DONE).permit();
-    Permit invented = new Permit(BucketName.LOGS, secret.id(), 1, begun.proof());
+    WorkPermit begun = ask(worker, KeyCalls.BEGIN_LOG, permit(), Done.DONE).permit();
+    WorkPermit invented = new WorkPermit(BucketName.LOGS, secret.id(), 1, begun.proof());
     Manifest empty = Manifest.EMPTY;
 
     assertFails(ACCESS_DENIED, () -> commitLog(begun, manifest(secret), secret.stored().key()));
@@ -427,7 +430,7 @@ final class JobKeysTest {
     commitLog(begun, empty, job.sessionKey());
   }
 
-  private void commitLog(Permit version, Manifest manifest, WrappedKey key) {
+  private void commitLog(WorkPermit version, Manifest manifest, WrappedKey key) {
     Stored log =
         Stored.plain(
             manifest.sizeBytes(), "", new Content.Chunked(manifest), key, Optional.of(job.id()));

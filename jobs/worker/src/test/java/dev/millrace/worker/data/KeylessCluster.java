@@ -9,7 +9,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.cluster.OpenVolumes;
 import dev.millrace.content.ContentReader;
 import dev.millrace.content.ContentWriter;
-import dev.millrace.content.SealedContentStore;
+import dev.millrace.content.EncryptedContentStore;
 import dev.millrace.content.keys.JobKeyServer;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Content;
@@ -28,8 +28,8 @@ import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.WrappedKey;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.cluster.Member;
@@ -45,8 +45,8 @@ import dev.millrace.net.Registration;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.keys.LeaderJobKeys;
-import dev.millrace.net.member.SessionSeals;
-import dev.millrace.net.storage.LeaseDuty;
+import dev.millrace.net.member.SessionKeyRing;
+import dev.millrace.net.storage.LeaseAndTokenService;
 import dev.millrace.net.storage.TokenSecret;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.MemoryCluster;
@@ -55,10 +55,10 @@ import dev.millrace.testkit.MemoryTerm;
 import dev.millrace.testkit.SettableClock;
 import dev.millrace.testkit.TestCommands;
 import dev.millrace.testkit.TestValues;
-import dev.millrace.wire.seal.DataKey;
-import dev.millrace.wire.seal.MasterKeys;
-import dev.millrace.wire.seal.PulseKey;
-import dev.millrace.wire.seal.SessionSeal;
+import dev.millrace.wire.crypto.DataKey;
+import dev.millrace.wire.crypto.HeartbeatSessionKey;
+import dev.millrace.wire.crypto.MasterKeys;
+import dev.millrace.wire.crypto.SessionCipher;
 import dev.millrace.wire.task.ResultKey;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -92,19 +92,19 @@ final class KeylessCluster implements AutoCloseable {
   private final IdSource ids = new IdSource(clock, random);
   private final VolumeLeases volumes =
       new OpenVolumes(catalog, disks.volumes(), LostChunks.NONE, random);
-  private final Map<NodeId, SessionSeal> sessions = new ConcurrentHashMap<>();
-  private final SealedContentStore store;
+  private final Map<NodeId, SessionCipher> sessions = new ConcurrentHashMap<>();
+  private final EncryptedContentStore store;
   private Registration duties = () -> {};
   private long attempts;
 
   /// One process of a node with the roles storage and worker.
-  record Host(MemoryCluster.Node node, SessionSeals seals, ClusterData data) {}
+  record Host(MemoryCluster.Node node, SessionKeyRing sessionKeys, ClusterData data) {}
 
   KeylessCluster(Path folder) {
     keys = MasterKeys.create(folder.resolve("keys"), random);
     store =
-        new SealedContentStore(
-            catalog, disks, volumes, keys, ids, Clock.system(), SealedContentStore.newPool());
+        new EncryptedContentStore(
+            catalog, disks, volumes, keys, ids, Clock.system(), EncryptedContentStore.newPool());
     for (BucketName bucket : List.of(BUCKET, BucketName.LOGS, BucketName.CATALOG)) {
       catalog.withBucket(bucket.value(), new StoragePolicy.Replicated(1));
     }
@@ -128,7 +128,7 @@ final class KeylessCluster implements AutoCloseable {
                 master.procedures(),
                 ids,
                 new Duties(clock)),
-            new LeaseDuty(
+            new LeaseAndTokenService(
                 new MemoryTerm(catalog),
                 master,
                 volumes,
@@ -159,20 +159,24 @@ final class KeylessCluster implements AutoCloseable {
                 as.standing(),
                 as.liveness(),
                 Bytes.EMPTY));
-    SessionSeals seals = new SessionSeals();
+    SessionKeyRing sessionKeys = new SessionKeyRing();
     BufferPool pool = new BufferPool(64 * ByteUnits.MIB);
     Host host =
-        new Host(node, seals, new ClusterData(node, node, seals, disks, pool, random, clock));
+        new Host(
+            node,
+            sessionKeys,
+            new ClusterData(node, node, sessionKeys, disks, pool, random, clock));
     openSession(host, first);
     return host;
   }
 
   void openSession(Host host, MemoryCluster.Node master) {
     NodeId node = host.node().self();
-    SessionSeal seal =
-        new SessionSeal(PulseKey.derive(SECRET, DataKey.random(random).reveal(), node, 1));
-    host.seals().add(master.self(), seal);
-    sessions.put(node, seal);
+    SessionCipher cipher =
+        new SessionCipher(
+            HeartbeatSessionKey.derive(SECRET, DataKey.random(random).reveal(), node, 1));
+    host.sessionKeys().add(master.self(), cipher);
+    sessions.put(node, cipher);
   }
 
   /// Stores a file as a gateway does.
@@ -182,7 +186,8 @@ final class KeylessCluster implements AutoCloseable {
     WrappedKey dataKey = keys.newDataKey();
     Manifest manifest =
         write(
-            store.write(new WriteOrder(bucket, key, version, dataKey, 0, false, false, false)),
+            store.write(
+                new VersionWriteSpec(bucket, key, version, dataKey, 0, false, false, false)),
             text);
     return catalog.execute(
         new CatalogCommand.CommitVersion(
@@ -212,10 +217,10 @@ final class KeylessCluster implements AutoCloseable {
         0,
         Stream.of(parts).mapToLong(InputPart::lengthBytes).sum(),
         List.of(parts),
-        new WriteOrder(
+        new VersionWriteSpec(
             BUCKET,
             job.spec().outputKey(),
-            JobVersions.answer(job.id()),
+            JobVersions.resultVersionId(job.id()),
             job.sessionKey(),
             task.task(),
             false,
@@ -227,12 +232,12 @@ final class KeylessCluster implements AutoCloseable {
         Bytes.EMPTY);
   }
 
-  TaskOrder sealed(Host host, TaskOrder order) {
-    return order.withKeys(jobKeys.sealedFor(host.node().self(), order));
+  TaskOrder encrypted(Host host, TaskOrder order) {
+    return order.withKeys(jobKeys.encryptKeysFor(host.node().self(), order));
   }
 
   TaskData data(Host host, TaskOrder order) {
-    return host.data().of(sealed(host, order));
+    return host.data().of(encrypted(host, order));
   }
 
   static InputPart carried(StoredVersion input) {

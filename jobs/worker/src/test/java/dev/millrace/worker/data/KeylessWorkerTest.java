@@ -26,8 +26,8 @@ import dev.millrace.net.ChunkContext;
 import dev.millrace.net.JobSources;
 import dev.millrace.program.Instructions;
 import dev.millrace.testkit.TestCommands;
-import dev.millrace.wire.seal.RecoveryCodec;
-import dev.millrace.wire.seal.RecoveryHeader;
+import dev.millrace.wire.crypto.RecoveryCodec;
+import dev.millrace.wire.crypto.RecoveryHeader;
 import dev.millrace.wire.task.FileTable;
 import dev.millrace.worker.LocalWorker;
 import dev.millrace.worker.executable.PlainSandbox;
@@ -89,7 +89,7 @@ final class KeylessWorkerTest {
   }
 
   private TaskResult run(Job job, TaskId task, InputPart... parts) throws InterruptedException {
-    TaskReport report = end(cluster.sealed(cluster.worker, cluster.order(job, task, parts)));
+    TaskReport report = end(cluster.encrypted(cluster.worker, cluster.order(job, task, parts)));
     assertThat(report).isInstanceOf(TaskReport.Finished.class);
     TaskResult result = ((TaskReport.Finished) report).result();
     cluster.jobKeys.verify(job.id(), result);
@@ -118,7 +118,7 @@ final class KeylessWorkerTest {
     List<RecoveryHeader> headers =
         result.output().chunks().stream()
             .map(chunk -> cluster.disks.node(1).stat(ChunkContext.of(0), chunk).orElseThrow())
-            .map(chunk -> new RecoveryCodec(cluster.keys).open(chunk.id(), chunk.recovery()))
+            .map(chunk -> new RecoveryCodec(cluster.keys).decrypt(chunk.id(), chunk.recovery()))
             .toList();
     assertThat(headers)
         .extracting(header -> header.key().value())

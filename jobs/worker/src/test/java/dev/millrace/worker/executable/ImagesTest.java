@@ -23,7 +23,7 @@ import dev.millrace.sandbox.SharedFolders;
 import dev.millrace.testkit.TestImages;
 import dev.millrace.testkit.TestTar;
 import dev.millrace.worker.view.Views;
-import dev.millrace.worker.view.WithPaths;
+import dev.millrace.worker.view.WithOptionFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -149,7 +149,7 @@ final class ImagesTest {
         List.of(),
         ProgramSettings.NONE.withEnvironmentArchive(Optional.of(image)),
         JobOptions.USUAL,
-        (input, task) -> views.show(input, WithPaths.of(List.of()), false, task));
+        (input, task) -> views.show(input, WithOptionFiles.of(List.of()), false, task));
   }
 
   private String run(ObjectRef image, String command) {

@@ -19,7 +19,7 @@ import dev.millrace.sandbox.BubblewrapSandbox;
 import dev.millrace.sandbox.ContainerFacts;
 import dev.millrace.worker.FakeContext;
 import dev.millrace.worker.view.Views;
-import dev.millrace.worker.view.WithPaths;
+import dev.millrace.worker.view.WithOptionFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -134,7 +134,7 @@ final class RestrictedEnvironmentsTest {
             ProgramSettings.NONE.withEnvironmentArchive(Optional.of(environment)),
             JobOptions.USUAL.withSandbox(
                 Optional.of(new JobSandbox(SandboxLevel.RESTRICTED, false))),
-            (input, task) -> views.show(input, WithPaths.of(List.of()), false, task))
+            (input, task) -> views.show(input, WithOptionFiles.of(List.of()), false, task))
         .run(command, "", _ -> {}, output, context);
     return output.toString(UTF_8);
   }

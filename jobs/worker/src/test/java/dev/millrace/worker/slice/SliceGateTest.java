@@ -54,13 +54,13 @@ final class SliceGateTest {
     gate.verify();
     assertThat(gate.waiting()).isZero();
     // All slots are free: as many as there are enter at once.
-    Pipeline last = pipeline(99);
+    SlotHandle last = handle(99);
     last.enter();
     last.leave();
   }
 
-  private Pipeline pipeline(long job) {
-    return gate.pipeline(SliceSimulation.job(job), Priority.NORMAL);
+  private SlotHandle handle(long job) {
+    return gate.handle(SliceSimulation.job(job), Priority.NORMAL);
   }
 
   /// Waits until so many threads wait in the gate.
@@ -71,8 +71,8 @@ final class SliceGateTest {
   }
 
   /// Enters, and computes for 20 s.
-  private Pipeline enteredLarge(long job) {
-    Pipeline large = pipeline(job);
+  private SlotHandle enteredLarge(long job) {
+    SlotHandle large = handle(job);
     large.enter();
     cpu.use(20 * SECOND);
     clock.advanceMillis(20_000);
@@ -81,10 +81,10 @@ final class SliceGateTest {
 
   @Test
   void whoFindsNoFreeSlotWaitsForOne() throws Exception {
-    Pipeline first = pipeline(1);
+    SlotHandle first = handle(1);
     first.enter();
     AtomicBoolean left = new AtomicBoolean();
-    Pipeline second = pipeline(2);
+    SlotHandle second = handle(2);
     FutureTask<Boolean> waits =
         start(() -> {
           second.enter();
@@ -101,7 +101,7 @@ final class SliceGateTest {
   @Test
   void aParkedPipelineWakesWhenItIsAbandonedOrAnotherWantsItsSlot() throws Exception {
     for (int i = 0; i < 60; i++) {
-      Pipeline parked = pipeline(1);
+      SlotHandle parked = handle(1);
       FutureTask<Boolean> woken =
           start(() -> {
             parked.enter();
@@ -114,7 +114,7 @@ final class SliceGateTest {
       if (i % 2 == 0) {
         parked.abandon();
       } else {
-        Pipeline other = pipeline(2);
+        SlotHandle other = handle(2);
         other.enter();
         other.leave();
       }
@@ -124,7 +124,7 @@ final class SliceGateTest {
 
   @Test
   void yieldingDoesNothingWhileNoOneWaits() {
-    Pipeline only = enteredLarge(1);
+    SlotHandle only = enteredLarge(1);
     clock.advanceMillis(1_000_000);
     only.yieldIfDue();
     assertThat(only.waitedNanos()).isZero();
@@ -138,7 +138,7 @@ final class SliceGateTest {
     AtomicBoolean smallDone = new AtomicBoolean();
     FutureTask<Boolean> large =
         start(() -> {
-          Pipeline mine = enteredLarge(1);
+          SlotHandle mine = enteredLarge(1);
           entered.countDown();
           while (!smallDone.get()) {
             mine.yieldIfDue();
@@ -147,7 +147,7 @@ final class SliceGateTest {
           mine.leave();
         });
     entered.await();
-    Pipeline small = pipeline(2);
+    SlotHandle small = handle(2);
     small.enter();
     awaitWaiting(1);
     clock.advanceMillis(30);
@@ -158,9 +158,9 @@ final class SliceGateTest {
 
   @Test
   void whoWaitsAndIsAbandonedGoesOnWithoutASlot() throws Exception {
-    Pipeline first = pipeline(1);
+    SlotHandle first = handle(1);
     first.enter();
-    Pipeline second = pipeline(2);
+    SlotHandle second = handle(2);
     FutureTask<Boolean> waits =
         start(() -> {
           second.enter();
@@ -176,9 +176,9 @@ final class SliceGateTest {
 
   @Test
   void oneThatIsAbandonedBeforeItEntersDoesNotWait() throws Exception {
-    Pipeline first = pipeline(1);
+    SlotHandle first = handle(1);
     first.enter();
-    Pipeline second = pipeline(2);
+    SlotHandle second = handle(2);
     second.abandon();
     assertThat(start(second::enter).get()).isTrue();
     first.leave();
@@ -186,11 +186,11 @@ final class SliceGateTest {
 
   @Test
   void anInterruptIsKeptForWhoeverWantsIt() throws Exception {
-    Pipeline first = pipeline(1);
+    SlotHandle first = handle(1);
     first.enter();
     FutureTask<Boolean> waits =
         start(() -> {
-          Pipeline second = pipeline(2);
+          SlotHandle second = handle(2);
           second.enter();
           assertThat(Thread.interrupted()).isTrue();
           second.leave();
@@ -203,13 +203,13 @@ final class SliceGateTest {
 
   @Test
   void theSlotOfOneThatNeverLooksGoesToOneThatWaits() throws Exception {
-    Pipeline hung = pipeline(1);
+    SlotHandle hung = handle(1);
     hung.enter();
     CountDownLatch inSlot = new CountDownLatch(1);
     CountDownLatch mayLeave = new CountDownLatch(1);
     FutureTask<Boolean> other =
         start(() -> {
-          Pipeline mine = pipeline(2);
+          SlotHandle mine = handle(2);
           mine.enter();
           inSlot.countDown();
           mayLeave.await();
@@ -231,11 +231,11 @@ final class SliceGateTest {
 
   @Test
   void whileOneIsOutsideAnotherHasItsSlot() {
-    Pipeline reader = pipeline(1);
+    SlotHandle reader = handle(1);
     reader.enter();
     FutureTask<Boolean> other =
         start(() -> {
-          Pipeline mine = pipeline(2);
+          SlotHandle mine = handle(2);
           mine.enter();
           mine.leave();
         });
@@ -255,9 +255,9 @@ final class SliceGateTest {
 
   @Test
   void whatFailsOutsideFailsWithTheSlotBack() throws Exception {
-    Pipeline reader = pipeline(1);
+    SlotHandle reader = handle(1);
     reader.enter();
-    Pipeline waits = pipeline(2);
+    SlotHandle waits = handle(2);
     FutureTask<Boolean> other =
         start(() -> {
           waits.enter();
@@ -304,10 +304,10 @@ final class SliceGateTest {
     AtomicBoolean stop = new AtomicBoolean();
     FutureTask<Boolean> task =
         start(() -> {
-          Pipeline mine = pipeline(1);
+          SlotHandle mine = handle(1);
           mine.enter();
           process.cpuNanos.set(5 * SECOND);
-          mine.accompany(process);
+          mine.attachExternalWork(process);
           process.cpuNanos.addAndGet(20 * SECOND); // its thread used nothing
           clock.advanceMillis(1000);
           entered.countDown();
@@ -320,7 +320,7 @@ final class SliceGateTest {
           mine.leave();
         });
     entered.await();
-    Pipeline small = pipeline(2);
+    SlotHandle small = handle(2);
     small.enter();
     awaitWaiting(1);
     assertThat(process.standing).isTrue();
@@ -335,11 +335,11 @@ final class SliceGateTest {
   void aCompanionGoesOnWhenItsPipelineIsAbandoned() throws Exception {
     FakeProcess process = new FakeProcess();
     CountDownLatch entered = new CountDownLatch(1);
-    Pipeline large = pipeline(1);
+    SlotHandle large = handle(1);
     FutureTask<Boolean> task =
         start(() -> {
           large.enter();
-          large.accompany(process);
+          large.attachExternalWork(process);
           process.cpuNanos.set(20 * SECOND);
           clock.advanceMillis(1000);
           entered.countDown();
@@ -349,7 +349,7 @@ final class SliceGateTest {
           large.leave();
         });
     entered.await();
-    Pipeline small = pipeline(2);
+    SlotHandle small = handle(2);
     small.enter();
     awaitWaiting(1);
     large.abandon();
@@ -360,8 +360,8 @@ final class SliceGateTest {
 
   @Test
   void otherThreadsOfATaskDoNotYieldForIt() throws Exception {
-    Pipeline large = enteredLarge(1);
-    Pipeline small = pipeline(2);
+    SlotHandle large = enteredLarge(1);
+    SlotHandle small = handle(2);
     FutureTask<Boolean> waits =
         start(() -> {
           small.enter();
@@ -378,13 +378,13 @@ final class SliceGateTest {
   @Test
   void whereProcessorTimeIsUnknownTheTimeInTheSlotCounts() throws Exception {
     gate = new SliceGate(1, clock, OptionalLong::empty);
-    Pipeline large = pipeline(1);
+    SlotHandle large = handle(1);
     large.enter();
     clock.advanceMillis(20_000);
     large.leave();
-    large = pipeline(1);
+    large = handle(1);
     large.enter();
-    Pipeline small = pipeline(2);
+    SlotHandle small = handle(2);
     FutureTask<Boolean> waits =
         start(() -> {
           small.enter();
@@ -416,7 +416,7 @@ final class SliceGateTest {
   /// The clock moves by less than what makes a pipeline late.
   private void work(SplittableRandom random, AtomicInteger working, int slots) {
     for (int task = 0; task < 100; task++) {
-      Pipeline mine = pipeline(random.nextInt(4));
+      SlotHandle mine = handle(random.nextInt(4));
       mine.enter();
       for (int step = random.nextInt(20); step >= 0; step--) {
         assertThat(working.incrementAndGet()).isLessThanOrEqualTo(slots);

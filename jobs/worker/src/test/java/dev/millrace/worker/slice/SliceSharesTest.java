@@ -28,7 +28,7 @@ final class SliceSharesTest {
   /// the next level.
   private static void keepFull(SliceSimulation worker, int level, int slots) {
     long first = (level + 1) * 1_000_000L;
-    boolean last = level == Levels.COUNT - 1;
+    boolean last = level == QueueLevels.COUNT - 1;
     int jobs = level == 0 ? 0 : last ? slots : 200;
     for (int i = 0; i < jobs; i++) {
       worker.used(first + i, Priority.NORMAL, LEVEL_SECONDS[level] * SECOND);
@@ -52,12 +52,12 @@ final class SliceSharesTest {
   @ValueSource(ints = {1, 3})
   void eachLevelGetsHalfOfTheOneBefore(int slots) {
     SliceSimulation worker = new SliceSimulation(slots);
-    for (int level = 0; level < Levels.COUNT; level++) {
+    for (int level = 0; level < QueueLevels.COUNT; level++) {
       keepFull(worker, level, slots);
     }
     long nanos = 200 * SECOND;
     worker.runFor(nanos);
-    for (int level = 0; level < Levels.COUNT; level++) {
+    for (int level = 0; level < QueueLevels.COUNT; level++) {
       double target = 16.0 / (1 << level) / 31 * nanos * slots;
       assertThat((double) worker.levelNanos(level))
           .as("level %d", level)
@@ -216,7 +216,7 @@ final class SliceSharesTest {
       long inverseShare = 31L * jobs / slots + 1;
       assertThat(worker.longestWaitNanos())
           .as("seed %d: longest wait", seed)
-          .isLessThan(inverseShare * Levels.QUANTUM_NANOS * 3 / 2);
+          .isLessThan(inverseShare * QueueLevels.QUANTUM_NANOS * 3 / 2);
       for (int job = 1; job <= jobs; job++) {
         assertThat(worker.computedNanos(job))
             .as("seed %d: job %d of %d on %d slots", seed, job, jobs, slots)

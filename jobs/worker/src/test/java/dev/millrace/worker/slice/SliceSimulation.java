@@ -91,7 +91,7 @@ final class SliceSimulation {
   private final List<Work> here = new ArrayList<>();
   private final Map<JobId, Long> heldNanos = new HashMap<>();
   private final Map<JobId, Long> waitingSince = new HashMap<>();
-  private final long[] levelNanos = new long[Levels.COUNT];
+  private final long[] levelNanos = new long[QueueLevels.COUNT];
   private long longestWaitNanos;
   private long lates;
   private long now;

@@ -43,14 +43,14 @@ final class DirectReadsTest implements StoredFile {
   @Test
   void smallCompressedAndOftenScannedFilesUseThePageCache() {
     DirectReads reads = new DirectReads();
-    assertThat(reads.suits("a.csv", LARGE - 1)).isFalse();
-    assertThat(reads.suits("a.csv.GZ", LARGE)).isFalse();
+    assertThat(reads.shouldBypassCache("a.csv", LARGE - 1)).isFalse();
+    assertThat(reads.shouldBypassCache("a.csv.GZ", LARGE)).isFalse();
 
     reads.count("a.csv", LARGE);
-    assertThat(reads.suits("a.csv", LARGE)).isTrue();
+    assertThat(reads.shouldBypassCache("a.csv", LARGE)).isTrue();
     reads.count("a.csv", LARGE);
-    assertThat(reads.suits("a.csv", LARGE)).isFalse();
-    assertThat(reads.suits("b.csv", LARGE)).isTrue();
+    assertThat(reads.shouldBypassCache("a.csv", LARGE)).isFalse();
+    assertThat(reads.shouldBypassCache("b.csv", LARGE)).isTrue();
   }
 
   @Test

@@ -74,7 +74,7 @@ final class MemoryInputsTest {
     }
     assertThat((long) copies.size()).isBetween(most / 2, most);
 
-    assertThat(copies.getFirst().empty()).isTrue();
+    assertThat(copies.getFirst().deleteFiles()).isTrue();
     assertThat(copy(MemoryInputs.MAX_RUN_BYTES)).isPresent();
   }
 
@@ -116,7 +116,7 @@ final class MemoryInputsTest {
     Folders.remove(deleted);
 
     assertThatThrownBy(copy::requireIntact).hasMessageContaining("another process deleted it");
-    assertThat(copy.empty()).isFalse();
+    assertThat(copy.deleteFiles()).isFalse();
     assertThat(copy(5)).isPresent();
     assertThat(root()).isNotEqualTo(deleted).isDirectory();
   }

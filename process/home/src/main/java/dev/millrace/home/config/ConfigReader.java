@@ -19,7 +19,7 @@ import dev.millrace.cluster.alert.Webhook;
 import dev.millrace.cluster.alert.WebhookFormat;
 import dev.millrace.gateway.Site;
 import dev.millrace.home.BaseUrl;
-import dev.millrace.http.Proxies;
+import dev.millrace.http.TrustedProxies;
 import dev.millrace.http.client.WebhookClient;
 import dev.millrace.http.tls.KeyFiles;
 import dev.millrace.model.task.Resources;
@@ -119,7 +119,7 @@ public final class ConfigReader {
   private ConfigKey known(String path) {
     return ConfigKey.ofPath(path)
         .orElseThrow(() ->
-            wrong(
+            invalidSetting(
                 "unknown key '" + Text.printable(path) + "'",
                 "remove it; docs/reference/configuration.md lists the keys"));
   }
@@ -136,12 +136,12 @@ public final class ConfigReader {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(MAX_BYTES + 1);
       if (bytes.length > MAX_BYTES) {
-        throw wrong("it is larger than 1 MiB", "keep only settings in it");
+        throw invalidSetting("it is larger than 1 MiB", "keep only settings in it");
       }
-      return new TomlMapper().readTree(new ConfigText(this::wrong).of(bytes));
+      return new TomlMapper().readTree(new ConfigText(this::invalidSetting).of(bytes));
     } catch (JsonProcessingException e) {
       String line = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
-      throw wrong("not TOML" + line + ": " + e.getOriginalMessage(), "correct that line");
+      throw invalidSetting("not TOML" + line + ": " + e.getOriginalMessage(), "correct that line");
     } catch (IOException e) {
       String why = e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
       throw new MillraceException(
@@ -173,7 +173,7 @@ public final class ConfigReader {
   private void takeSignIn(String path, JsonNode node) {
     List<JsonNode> lines = node.isArray() ? node.valueStream().toList() : List.of(node);
     if (!lines.stream().allMatch(line -> line.isTextual() || line.isIntegralNumber())) {
-      throw wrong(
+      throw invalidSetting(
           path + " must be a string, an integer or a list of strings", "write it in quotes");
     }
     String text = lines.stream().map(JsonNode::asText).collect(Collectors.joining("\n"));
@@ -224,7 +224,7 @@ public final class ConfigReader {
       return Optional.empty();
     }
     if (!isAbsolutePath(folder)) {
-      throw wrong(
+      throw invalidSetting(
           "compute.scratch-folder is not an absolute path", "use a value such as \"/mnt/fast\"");
     }
     return Optional.of(Path.of(folder));
@@ -242,7 +242,7 @@ public final class ConfigReader {
     String address = text(ConfigKey.ALERTS_EMAIL);
     if (!address.equals("none")) {
       if (!Mail.isAddress(address)) {
-        throw wrong(
+        throw invalidSetting(
             "alerts.email must be a single address", "use a value such as \"admin@example.org\"");
       }
       channels.add(new Mail(address, Mail.SENDMAIL));
@@ -253,22 +253,22 @@ public final class ConfigReader {
   private URI webhook(String text) {
     return WebhookClient.parse(text)
         .orElseThrow(() ->
-            wrong(
+            invalidSetting(
                 "alerts.webhook must be a URL without a user name",
                 "use a value such as \"https://example.org/hook\""));
   }
 
   private WebhookFormat webhookFormat() {
     return WebhookFormat.parse(text(ConfigKey.ALERTS_FORMAT))
-        .orElseThrow(
-            () -> wrong("alerts.format is not known", "use one of " + WebhookFormat.words()));
+        .orElseThrow(() ->
+            invalidSetting("alerts.format is not known", "use one of " + WebhookFormat.words()));
   }
 
   private SiteConfig site() {
     List<String> names = texts(ConfigKey.API_NAMES);
     for (String name : names) {
       if (!SiteConfig.isHost(name)) {
-        throw wrong(
+        throw invalidSetting(
             "api.names has '" + Text.printable(name) + "', which is not a host name",
             "use a value such as \"files.example.org\", without a port");
       }
@@ -278,15 +278,15 @@ public final class ConfigReader {
             .map(text ->
                 BaseUrl.parse(text)
                     .orElseThrow(() ->
-                        wrong(
+                        invalidSetting(
                             "api.url must be a URL, optionally with a simple path outside /api",
                             "use a value such as \"https://files.example.org\" or \"https://example.org/millrace\"")));
     Optional<Path> certificate = unlessAuto(ConfigKey.API_CERTIFICATE).map(file::resolveSibling);
     Optional<Path> key = unlessAuto(ConfigKey.API_KEY).map(file::resolveSibling);
     if (key.isPresent() && certificate.isEmpty()) {
-      throw wrong("api.key is set without api.certificate", "set both, or neither");
+      throw invalidSetting("api.key is set without api.certificate", "set both, or neither");
     }
-    Proxies proxies = Proxies.parse(texts(ConfigKey.API_PROXIES));
+    TrustedProxies proxies = TrustedProxies.parse(texts(ConfigKey.API_PROXIES));
     return new SiteConfig(
         new Site(names, url, proxies, isOn(ConfigKey.API_PLAIN_HTTP)),
         isOn(ConfigKey.API_CONSOLE),
@@ -297,7 +297,7 @@ public final class ConfigReader {
 
   private boolean isOn(ConfigKey key) {
     if (!text(key).matches("on|off")) {
-      throw wrong(key.path() + " has an unknown value", "use on or off");
+      throw invalidSetting(key.path() + " has an unknown value", "use on or off");
     }
     return text(key).equals("on");
   }
@@ -311,13 +311,13 @@ public final class ConfigReader {
             .filter(it -> !it.equals("none"))
             .toList();
     if (!domains.stream().allMatch(SiteConfig::isHost)) {
-      throw wrong(
+      throw invalidSetting(
           "s3.domains contains an invalid host name",
           "use a value such as \"s3.example.org\", without a port");
     }
     String dialect = text(ConfigKey.S3_DIALECT);
     if (!dialect.matches("aws|minio")) {
-      throw wrong("s3.dialect has an unknown value", "use aws or minio");
+      throw invalidSetting("s3.dialect has an unknown value", "use aws or minio");
     }
     return new S3Config(
         unlessAuto(ConfigKey.S3_HOST),
@@ -333,7 +333,7 @@ public final class ConfigReader {
         .map(text ->
             SiteConfig.origin(text)
                 .orElseThrow(() ->
-                    wrong(
+                    invalidSetting(
                         key.path() + " must be a URL without a path",
                         "use a value such as \"https://files.example.org\"")));
   }
@@ -348,7 +348,8 @@ public final class ConfigReader {
       return List.of();
     }
     if (!value.isArray() || !value.valueStream().allMatch(JsonNode::isTextual)) {
-      throw wrong(key.path() + " must be a list of strings", "write [\"first\", \"second\"]");
+      throw invalidSetting(
+          key.path() + " must be a list of strings", "write [\"first\", \"second\"]");
     }
     return value.valueStream().map(JsonNode::textValue).toList();
   }
@@ -373,7 +374,7 @@ public final class ConfigReader {
           case "off" -> Optional.of(false);
           case "auto" -> Optional.empty();
           default ->
-              throw wrong(
+              throw invalidSetting(
                   ConfigKey.DATA_TLS.path() + " has an unknown value", "use on, off or auto");
         });
   }
@@ -390,7 +391,7 @@ public final class ConfigReader {
             most);
       }
     }
-    throw wrong(
+    throw invalidSetting(
         ConfigKey.GATEWAYS.path() + " is not a range within 0.." + MonitorConfig.MAX_GATEWAYS,
         "use a value such as \"1..3\"");
   }
@@ -409,7 +410,7 @@ public final class ConfigReader {
       return key.defaultText();
     }
     if (!value.isTextual() || value.textValue().isBlank()) {
-      throw wrong(key.path() + " must be a string", "write it in quotes");
+      throw invalidSetting(key.path() + " must be a string", "write it in quotes");
     }
     return value.textValue();
   }
@@ -425,10 +426,10 @@ public final class ConfigReader {
     } else if (value.isTextual() && bytes) {
       number = size(key, value.textValue());
     } else {
-      throw wrong(key.path() + " is not a number", "use " + key.unit().number());
+      throw invalidSetting(key.path() + " is not a number", "use " + key.unit().number());
     }
     if (number < key.least() || number > key.most()) {
-      throw wrong(
+      throw invalidSetting(
           key.path() + " = " + number + " is out of range",
           "use a number from " + key.least() + " to " + key.most() + key.unit().of());
     }
@@ -439,7 +440,7 @@ public final class ConfigReader {
     try {
       return ByteUnits.parse(text.replaceAll("\\h", " "));
     } catch (MillraceException _) {
-      throw wrong(
+      throw invalidSetting(
           key.path() + " = '" + Text.printable(text) + "' is not a size",
           "use " + key.unit().number());
     }
@@ -451,12 +452,13 @@ public final class ConfigReader {
       return List.of();
     }
     if (!value.isArray()) {
-      throw wrong(key.path() + " is not a list", "write [\"/first/folder\", \"/second/folder\"]");
+      throw invalidSetting(
+          key.path() + " is not a list", "write [\"/first/folder\", \"/second/folder\"]");
     }
     List<Path> paths = new ArrayList<>();
     for (JsonNode entry : value) {
       if (!entry.isTextual() || !isAbsolutePath(entry.textValue())) {
-        throw wrong(
+        throw invalidSetting(
             key.path() + " has an entry that is not an absolute path",
             "use an absolute path such as \"/first/folder\"");
       }
@@ -469,7 +471,7 @@ public final class ConfigReader {
     return text.indexOf('\0') < 0 && Path.of(text).isAbsolute();
   }
 
-  private MillraceException wrong(String why, String remedy) {
+  private MillraceException invalidSetting(String why, String remedy) {
     return new MillraceException(
         ErrorCode.CONFIGURATION, "configuration " + file + ": " + why + ": " + remedy);
   }

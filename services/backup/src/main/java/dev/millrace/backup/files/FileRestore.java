@@ -36,9 +36,9 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.records.Records;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.wire.FeatureFormat;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +78,7 @@ public final class FileRestore {
   private final GetFiles request;
   private final FileSelection selection;
   private final TaskProgress progress;
-  private final Versions live;
+  private final UncheckedVersionLookup live;
   private final VersionWriter writer;
   private final JobRestore jobs;
   private final ErasedList erasedAtStart;
@@ -107,7 +107,7 @@ public final class FileRestore {
     this.request = request;
     this.selection = FileSelection.of(request);
     this.progress = progress;
-    this.live = new Versions(store.catalog());
+    this.live = new UncheckedVersionLookup(store.catalog());
     this.jobs = new JobRestore(store.catalog(), files);
     this.writer =
         new VersionWriter(
@@ -118,7 +118,7 @@ public final class FileRestore {
     this.erasuresReadNanos = store.clock().nanoTime();
     this.erasedAtStart = ErasedList.read(store.catalog());
     this.bucket =
-        Versions.unlessMissing(
+        UncheckedVersionLookup.unlessMissing(
             () -> store.catalog().query(new CatalogQuery.GetBucket(selection.to().bucket())));
     this.choices = request.choices().orElse(new Choices(OnDifference.REPLACE, false));
     this.forecast =
@@ -249,7 +249,7 @@ public final class FileRestore {
     } else {
       note(Consequence.KEPT, place, Optional.empty());
       if (choices.differing() == OnDifference.RENAME && !place.folder()) {
-        KeyScope beside = beside(place, saved);
+        KeyScope beside = unusedSiblingName(place, saved);
         restore(saved, earlier, beside, current(beside), movedTo);
       }
     }
@@ -261,7 +261,7 @@ public final class FileRestore {
 
   /// Returns a name next to `place` that no other file has or had. A second run finds the copy made
   /// by the first.
-  private KeyScope beside(KeyScope place, StoredVersion saved) {
+  private KeyScope unusedSiblingName(KeyScope place, StoredVersion saved) {
     String path = KeyPaths.withSuffix(place.path(), " (from backup)");
     return IntStream.iterate(1, number -> number + 1)
         .mapToObj(number -> new KeyScope(place.bucket(), KeyPaths.numbered(path, number)))

@@ -12,7 +12,7 @@ import dev.millrace.model.Bucket;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.StoredVersion;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -12,7 +12,7 @@ import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.wire.FeatureFormat;
 import java.util.HashSet;
 import java.util.List;
@@ -70,7 +70,7 @@ final class JobRestore {
   /// Returns whether a job's record exists, and queues the jobs that it depends on. An interrupted
   /// run may have restored a job without those.
   private boolean exists(JobId id) {
-    Optional<Job> job = new Versions(catalog).job(id);
+    Optional<Job> job = new UncheckedVersionLookup(catalog).job(id);
     job.flatMap(Job::reusedFrom).ifPresent(wanted::add);
     CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_JOB, id + "/")
         .forEach(this::addProducers);

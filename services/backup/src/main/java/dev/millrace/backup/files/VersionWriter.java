@@ -9,14 +9,14 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.WriteOrder;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.model.catalog.SourceRecords.Source;
 import dev.millrace.net.Catalog;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
@@ -39,8 +39,8 @@ record VersionWriter(
   Runnable write(
       StoredVersion saved, KeyScope place, Optional<String> replaced, IntConsumer progress) {
     Stored old = saved.stored();
-    var order =
-        new WriteOrder(
+    var writeSpec =
+        new VersionWriteSpec(
             place.bucket(),
             new ObjectKey(place.path()),
             new VersionId(store.ids().timeOrdered()),
@@ -49,7 +49,7 @@ record VersionWriter(
             true,
             true,
             false);
-    ContentWriter writer = store.content().write(order);
+    ContentWriter writer = store.content().write(writeSpec);
     try {
       files.writeTo(
           saved,
@@ -68,8 +68,8 @@ record VersionWriter(
       try {
         commit(
             saved,
-            order,
-            old.with(order.dataKey())
+            writeSpec,
+            old.with(writeSpec.dataKey())
                 .with(old.details().ofCopy())
                 .with(writer.finish(true).content()),
             replaced);
@@ -80,7 +80,7 @@ record VersionWriter(
   }
 
   private void commit(
-      StoredVersion saved, WriteOrder order, Stored stored, Optional<String> replaced) {
+      StoredVersion saved, VersionWriteSpec writeSpec, Stored stored, Optional<String> replaced) {
     var condition =
         new ObjectCondition(
             replaced,
@@ -93,11 +93,11 @@ record VersionWriter(
           .execute(
               new CatalogCommand.WithRecords<>(
                   SourceRecords.ofCopy(
-                      Source.of(order.version(), stored), List.of(Source.of(saved)), format11),
+                      Source.of(writeSpec.version(), stored), List.of(Source.of(saved)), format11),
                   new ObjectCommand.Put(
-                      order.bucket(),
-                      order.key(),
-                      order.version(),
+                      writeSpec.bucket(),
+                      writeSpec.key(),
+                      writeSpec.version(),
                       stored,
                       condition,
                       Optional.empty(),

@@ -4,9 +4,9 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.WrappedKey;
-import dev.millrace.wire.seal.DataKey;
-import dev.millrace.wire.seal.MasterKeys;
-import dev.millrace.wire.seal.SegmentCipher;
+import dev.millrace.wire.crypto.DataKey;
+import dev.millrace.wire.crypto.MasterKeys;
+import dev.millrace.wire.crypto.SegmentCipher;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -87,21 +87,21 @@ public final class BackupKey {
   }
 
   /// Encrypts a value with a new salt, which is stored at the start of the result.
-  public byte[] seal(String name, byte[] plain) {
+  public byte[] encrypt(String name, byte[] plain) {
     Id128 salt = Ids.random();
-    ByteBuffer sealed =
-        Ids.put(ByteBuffer.allocate(Ids.BYTES + SegmentCipher.sealedLength(plain.length)), salt);
-    cipher(name, salt).seal(plain, 0, plain.length, sealed.array(), Ids.BYTES);
-    return sealed.array();
+    ByteBuffer encrypted =
+        Ids.put(ByteBuffer.allocate(Ids.BYTES + SegmentCipher.encryptedLength(plain.length)), salt);
+    cipher(name, salt).encrypt(plain, 0, plain.length, encrypted.array(), Ids.BYTES);
+    return encrypted.array();
   }
 
-  /// Decrypts the result of [#seal]. Returns empty if the key or the name is different, or if the
-  /// data was modified.
-  public Optional<byte[]> open(String name, byte[] sealed) {
-    return sealed.length < Ids.BYTES
+  /// Decrypts the result of [#encrypt]. Returns empty if the key or the name is different, or if
+  /// the data was modified.
+  public Optional<byte[]> decrypt(String name, byte[] encrypted) {
+    return encrypted.length < Ids.BYTES
         ? Optional.empty()
-        : cipher(name, Ids.get(ByteBuffer.wrap(sealed)))
-            .open(sealed, Ids.BYTES, sealed.length - Ids.BYTES, Ids.BYTES);
+        : cipher(name, Ids.get(ByteBuffer.wrap(encrypted)))
+            .decrypt(encrypted, Ids.BYTES, encrypted.length - Ids.BYTES, Ids.BYTES);
   }
 
   SegmentCipher packCipher(Id128 pack) {

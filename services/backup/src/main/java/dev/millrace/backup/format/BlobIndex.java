@@ -25,12 +25,12 @@ public final class BlobIndex implements AutoCloseable {
   // The fields of a place.
   private static final int PACK = 0;
   private static final int OFFSET = 1;
-  private static final int SEALED_BYTES = 2;
+  private static final int ENCRYPTED_BYTES = 2;
 
   /// Some blobs of one pack, in their order.
   public record Selection(Id128 pack, int fileBytes, List<Pack.Blob> blobs) {
-    public long sealedBytes() {
-      return blobs.stream().mapToLong(Pack.Blob::sealedBytes).sum();
+    public long encryptedBytes() {
+      return blobs.stream().mapToLong(Pack.Blob::encryptedBytes).sum();
     }
   }
 
@@ -88,7 +88,7 @@ public final class BlobIndex implements AutoCloseable {
       int slot = places.add(blob.id());
       places.set(slot, PACK, packSlot);
       places.set(slot, OFFSET, blob.offset());
-      places.set(slot, SEALED_BYTES, blob.sealedBytes());
+      places.set(slot, ENCRYPTED_BYTES, blob.encryptedBytes());
     }
   }
 
@@ -119,9 +119,9 @@ public final class BlobIndex implements AutoCloseable {
   }
 
   /// Returns the encrypted size of a blob, or 0 if it doesn't exist.
-  public int sealedBytes(Id128 blob) {
+  public int encryptedBytes(Id128 blob) {
     int slot = places.find(blob);
-    return slot == IdTable.ABSENT ? 0 : places.get(slot, SEALED_BYTES);
+    return slot == IdTable.ABSENT ? 0 : places.get(slot, ENCRYPTED_BYTES);
   }
 
   /// Groups blobs by pack, omitting those that don't exist.
@@ -144,7 +144,7 @@ public final class BlobIndex implements AutoCloseable {
             .blobs()
             .add(
                 new Pack.Blob(
-                    places.id(slot), places.get(slot, OFFSET), places.get(slot, SEALED_BYTES))));
+                    places.id(slot), places.get(slot, OFFSET), places.get(slot, ENCRYPTED_BYTES))));
     byPack.values().forEach(it -> it.blobs().sort(Comparator.comparingInt(Pack.Blob::offset)));
     return List.copyOf(byPack.values());
   }

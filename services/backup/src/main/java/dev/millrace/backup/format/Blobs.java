@@ -8,7 +8,7 @@ import dev.millrace.catalog.state.CatalogRow;
 import dev.millrace.catalog.state.Table;
 import dev.millrace.model.ChunkId;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
@@ -52,26 +52,28 @@ public final class Blobs {
   }
 
   public static int length(ChunkInfo chunk) {
-    return SealedChunk.sealedLength(chunk.plainBytes()) + chunk.recovery().length() + Integer.BYTES;
+    return EncryptedChunk.encryptedLength(chunk.plainBytes())
+        + chunk.recovery().length()
+        + Integer.BYTES;
   }
 
   /// Appends the trailer to a chunk's blob, whose frames are already at the start of the array.
   public static void complete(ChunkInfo chunk, byte[] blob) {
     ByteBuffer.wrap(blob)
-        .position(SealedChunk.sealedLength(chunk.plainBytes()))
+        .position(EncryptedChunk.encryptedLength(chunk.plainBytes()))
         .put(chunk.recovery().toArray())
         .putInt(chunk.plainBytes());
   }
 
   /// Returns the chunk stored in a blob. The chunk shares the blob's array.
-  public static SealedChunk chunk(Id128 id, byte[] blob, int length) {
+  public static EncryptedChunk chunk(Id128 id, byte[] blob, int length) {
     int plainBytes = ByteBuffer.wrap(blob).getInt(length - Integer.BYTES);
-    int sealedBytes = SealedChunk.sealedLength(plainBytes);
-    return new SealedChunk(
+    int encryptedBytes = EncryptedChunk.encryptedLength(plainBytes);
+    return new EncryptedChunk(
         new ChunkId(id.high(), id.low()),
         plainBytes,
-        Bytes.copyOf(blob, sealedBytes, length - Integer.BYTES - sealedBytes),
+        Bytes.copyOf(blob, encryptedBytes, length - Integer.BYTES - encryptedBytes),
         blob,
-        sealedBytes);
+        encryptedBytes);
   }
 }

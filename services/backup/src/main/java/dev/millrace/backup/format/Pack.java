@@ -1,7 +1,7 @@
 package dev.millrace.backup.format;
 
 import dev.millrace.base.Id128;
-import dev.millrace.wire.seal.SegmentCipher;
+import dev.millrace.wire.crypto.SegmentCipher;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,9 +22,9 @@ public record Pack(Id128 id, List<Blob> blobs) {
   private static final Pattern FILE = Pattern.compile(FOLDER + "/([0-9a-f]{2})/\\1[0-9a-f]{30}");
 
   /// The location of a blob within its pack.
-  public record Blob(Id128 id, int offset, int sealedBytes) {
+  public record Blob(Id128 id, int offset, int encryptedBytes) {
     int end() {
-      return offset + sealedBytes;
+      return offset + encryptedBytes;
     }
   }
 
@@ -41,9 +41,9 @@ public record Pack(Id128 id, List<Blob> blobs) {
   }
 
   /// Returns the file size of a pack with this many blobs and this total of encrypted bytes.
-  static int fileBytes(int blobs, int sealedBytes) {
+  static int fileBytes(int blobs, int encryptedBytes) {
     return Parity.fileBytes(
-        sealedBytes + SegmentCipher.sealedLength((blobs + 1) * ENTRY_BYTES) + Integer.BYTES);
+        encryptedBytes + SegmentCipher.encryptedLength((blobs + 1) * ENTRY_BYTES) + Integer.BYTES);
   }
 
   public int fileBytes() {
@@ -53,7 +53,7 @@ public record Pack(Id128 id, List<Blob> blobs) {
   byte[] encode() {
     ByteBuffer bytes = ByteBuffer.allocate((blobs.size() + 1) * ENTRY_BYTES);
     Ids.put(bytes, id).putInt(blobs.size());
-    blobs.forEach(blob -> Ids.put(bytes, blob.id).putInt(blob.sealedBytes));
+    blobs.forEach(blob -> Ids.put(bytes, blob.id).putInt(blob.encryptedBytes));
     return bytes.array();
   }
 

@@ -1,7 +1,7 @@
 package dev.millrace.backup.format;
 
 import dev.millrace.base.Id128;
-import dev.millrace.wire.seal.SegmentCipher;
+import dev.millrace.wire.crypto.SegmentCipher;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,7 +21,7 @@ final class PackFile {
 
   private final Repository repository;
   private final List<SegmentCipher> ciphers = new ArrayList<>();
-  private byte[] sealed = new byte[0];
+  private byte[] encrypted = new byte[0];
   private byte[] plain = new byte[0];
   private int start;
   private int failedReads;
@@ -37,20 +37,20 @@ final class PackFile {
 
   /// Reads a range. Returns false unless all of it has arrived.
   boolean fetch(String file, int offset, int length) {
-    sealed = atLeast(sealed, length);
+    encrypted = atLeast(encrypted, length);
     start = offset;
-    return repository.tryRead(file, offset, sealed, length).orElse(-1) == length;
+    return repository.tryRead(file, offset, encrypted, length).orElse(-1) == length;
   }
 
   /// Reads a whole file, and corrects it using its parity. Missing parts are filled with zeros.
   ///
   /// @return empty if the file doesn't exist
   Optional<Integrity> load(String file, int fileBytes) {
-    sealed = atLeast(sealed, fileBytes);
+    encrypted = atLeast(encrypted, fileBytes);
     start = 0;
-    Optional<Integer> count = repository.tryRead(file, 0, sealed, fileBytes);
+    Optional<Integer> count = repository.tryRead(file, 0, encrypted, fileBytes);
     if (count.orElse(-1) == fileBytes) {
-      return Optional.of(Parity.correct(sealed, fileBytes));
+      return Optional.of(Parity.correct(encrypted, fileBytes));
     }
     // If the whole target is unavailable, don't report this file as damaged.
     if (repository.marker().isEmpty() && !repository.exists()) {
@@ -59,12 +59,12 @@ final class PackFile {
     if (count.orElse(0) < 0) {
       return Optional.empty();
     }
-    Arrays.fill(sealed, count.orElse(0), fileBytes, (byte) 0);
+    Arrays.fill(encrypted, count.orElse(0), fileBytes, (byte) 0);
     failedReads = 0;
     if (count.isEmpty()) {
       salvage(file, 0, fileBytes);
     }
-    Integrity found = Parity.correct(sealed, fileBytes).worse(Integrity.CORRECTED);
+    Integrity found = Parity.correct(encrypted, fileBytes).worse(Integrity.CORRECTED);
     return Optional.of(found.whole() || failedReads == 0 ? found : Integrity.UNREADABLE);
   }
 
@@ -76,7 +76,7 @@ final class PackFile {
     byte[] part = new byte[length];
     Optional<Integer> count = repository.tryRead(file, offset, part, length);
     if (count.isPresent()) {
-      System.arraycopy(part, 0, sealed, offset, Math.max(0, count.get()));
+      System.arraycopy(part, 0, encrypted, offset, Math.max(0, count.get()));
       return;
     }
     failedReads++;
@@ -88,11 +88,11 @@ final class PackFile {
   }
 
   /// Decrypts blobs from the buffer, and returns those that are damaged.
-  List<Pack.Blob> open(List<Pack.Blob> blobs, PackReader.Sink sink) {
+  List<Pack.Blob> decrypt(List<Pack.Blob> blobs, PackReader.Sink sink) {
     List<Pack.Blob> bad = new ArrayList<>();
     for (Pack.Blob blob : blobs) {
-      if (open(blob.offset(), blob.sealedBytes())) {
-        sink.accept(blob.id(), plain, SegmentCipher.plainLength(blob.sealedBytes()));
+      if (decrypt(blob.offset(), blob.encryptedBytes())) {
+        sink.accept(blob.id(), plain, SegmentCipher.plainLength(blob.encryptedBytes()));
       } else {
         bad.add(blob);
       }
@@ -102,21 +102,21 @@ final class PackFile {
 
   /// The table of contents of the file that was loaded.
   Optional<Pack> table(int fileBytes) {
-    int end = fileBytes < Parity.fileBytes(0) ? -1 : Parity.payloadBytes(sealed, fileBytes);
+    int end = fileBytes < Parity.fileBytes(0) ? -1 : Parity.payloadBytes(encrypted, fileBytes);
     if (end < Integer.BYTES || end > fileBytes) {
       return Optional.empty();
     }
     end -= Integer.BYTES;
-    int offset = ByteBuffer.wrap(sealed).getInt(end);
-    return offset >= 0 && offset < end && open(offset, end - offset)
+    int offset = ByteBuffer.wrap(encrypted).getInt(end);
+    return offset >= 0 && offset < end && decrypt(offset, end - offset)
         ? Optional.of(Pack.decode(ByteBuffer.wrap(plain)))
         : Optional.empty();
   }
 
-  private boolean open(int offset, int sealedBytes) {
-    plain = atLeast(plain, sealedBytes);
+  private boolean decrypt(int offset, int encryptedBytes) {
+    plain = atLeast(plain, encryptedBytes);
     for (int i = 0; i < ciphers.size(); i++) {
-      if (ciphers.get(i).open(sealed, offset - start, sealedBytes, offset, plain)) {
+      if (ciphers.get(i).decrypt(encrypted, offset - start, encryptedBytes, offset, plain)) {
         // All blobs in a file use the same key, so try this one first next time.
         Collections.swap(ciphers, 0, i);
         return true;

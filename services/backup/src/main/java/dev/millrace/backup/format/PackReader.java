@@ -1,7 +1,7 @@
 package dev.millrace.backup.format;
 
 import dev.millrace.base.Id128;
-import dev.millrace.wire.seal.SegmentCipher;
+import dev.millrace.wire.crypto.SegmentCipher;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,7 +42,7 @@ public final class PackReader {
         List<Pack.Blob> run = blobs.subList(first, next);
         int offset = run.getFirst().offset();
         bad.addAll(
-            file.fetch(name, offset, run.getLast().end() - offset) ? file.open(run, sink) : run);
+            file.fetch(name, offset, run.getLast().end() - offset) ? file.decrypt(run, sink) : run);
         first = next;
       }
     }
@@ -73,7 +73,7 @@ public final class PackReader {
       Optional<Integrity> found = file.load(copy, fileBytes);
       boolean intact = false;
       if (found.isPresent()) {
-        List<Pack.Blob> badHere = file.open(both ? blobs : bad, sink);
+        List<Pack.Blob> badHere = file.decrypt(both ? blobs : bad, sink);
         intact =
             found.get() == Integrity.INTACT
                 && badHere.isEmpty()
@@ -102,7 +102,7 @@ public final class PackReader {
     pack.blobs().forEach(blob -> offsets.put(blob.id(), blob.offset()));
     Sink seal =
         (id, blob, length) ->
-            cipher.seal(blob, 0, length, bytes, Objects.requireNonNull(offsets.get(id)));
+            cipher.encrypt(blob, 0, length, bytes, Objects.requireNonNull(offsets.get(id)));
     if (read(new BlobIndex.Selection(pack.id(), pack.fileBytes(), pack.blobs()), seal).isEmpty()) {
       PackWriter.store(repository, pack, bytes, twice);
     }

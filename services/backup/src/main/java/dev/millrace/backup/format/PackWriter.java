@@ -2,7 +2,7 @@ package dev.millrace.backup.format;
 
 import dev.millrace.base.Id128;
 import dev.millrace.base.Limits;
-import dev.millrace.wire.seal.SegmentCipher;
+import dev.millrace.wire.crypto.SegmentCipher;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -47,18 +47,18 @@ public final class PackWriter {
 
   /// Adds the first bytes of an array as a blob. It is durable after [#flush].
   public void add(Id128 id, byte[] blob, int length) {
-    int sealedBytes = SegmentCipher.sealedLength(length);
+    int encryptedBytes = SegmentCipher.encryptedLength(length);
     if (blobs.size() == MAX_BLOBS
-        || Pack.fileBytes(blobs.size() + 1, used + sealedBytes) > PACK_BYTES) {
+        || Pack.fileBytes(blobs.size() + 1, used + encryptedBytes) > PACK_BYTES) {
       flush();
     }
-    int needed = Pack.fileBytes(blobs.size() + 1, used + sealedBytes);
+    int needed = Pack.fileBytes(blobs.size() + 1, used + encryptedBytes);
     if (needed > file.length) {
       file = Arrays.copyOf(file, Math.max(needed, Math.min(4 * needed, PACK_BYTES)));
     }
-    cipher.seal(blob, 0, length, file, used);
-    blobs.add(new Pack.Blob(id, used, sealedBytes));
-    used += sealedBytes;
+    cipher.encrypt(blob, 0, length, file, used);
+    blobs.add(new Pack.Blob(id, used, encryptedBytes));
+    used += encryptedBytes;
   }
 
   /// Writes the current pack, unless it is empty.
@@ -79,8 +79,8 @@ public final class PackWriter {
   static void store(Repository repository, Pack pack, byte[] file, boolean twice) {
     byte[] table = pack.encode();
     int used = pack.blobs().getLast().end();
-    repository.key().packCipher(pack.id()).seal(table, 0, table.length, file, used);
-    int end = used + SegmentCipher.sealedLength(table.length);
+    repository.key().packCipher(pack.id()).encrypt(table, 0, table.length, file, used);
+    int end = used + SegmentCipher.encryptedLength(table.length);
     ByteBuffer.wrap(file).putInt(end, used);
     repository.store(Pack.file(pack.id()), file, Parity.append(file, end + Integer.BYTES), twice);
   }

@@ -66,7 +66,7 @@ public final class Repository {
   ///
   /// @throws MillraceException NO_SUCH_FILE, KEY_WRONG, HOME_VERSION
   public Repository open() {
-    Optional<Marker> marker = marker();
+    Optional<TargetMarker> marker = marker();
     if (marker.isEmpty() && !exists()) {
       throw target.absent();
     }
@@ -115,18 +115,18 @@ public final class Repository {
   }
 
   /// Reads the marker; absent when it is lost or unreadable.
-  public Optional<Marker> marker() {
-    return read(BackupTarget.MARKER).map(json -> RecordJson.read(json, Marker.class));
+  public Optional<TargetMarker> marker() {
+    return read(BackupTarget.MARKER).map(json -> RecordJson.read(json, TargetMarker.class));
   }
 
   /// Writes the marker, so that only its owner may write from now on.
-  public void claim(Marker marker) {
+  public void claim(TargetMarker marker) {
     write(BackupTarget.MARKER, RecordJson.bytes(marker));
   }
 
   /// Returns the marker, and fails unless it exists and has this owner.
-  public Marker requireOwner(String owner) {
-    Optional<Marker> found = marker();
+  public TargetMarker requireOwner(String owner) {
+    Optional<TargetMarker> found = marker();
     if (found.isPresent() && found.get().owner().equals(owner)) {
       return found.get();
     }
@@ -147,7 +147,7 @@ public final class Repository {
   /// Starts the change to the newest key by saving the earlier keys in the marker, so that the
   /// newest key alone is enough to decrypt all files in the meantime. Returns the marker that is
   /// now in effect.
-  public Marker beginKeyChange(Marker marker) {
+  public TargetMarker beginKeyChange(TargetMarker marker) {
     if (earlierKeys.isEmpty()) {
       return marker;
     }
@@ -155,7 +155,8 @@ public final class Repository {
     if (first.integrity.whole() && first.current) {
       return marker;
     }
-    var changing = new Marker(marker.owner(), marker.disk(), List.copyOf(earlierKeys.keySet()));
+    var changing =
+        new TargetMarker(marker.owner(), marker.disk(), List.copyOf(earlierKeys.keySet()));
     claim(changing);
     return changing;
   }
@@ -170,10 +171,10 @@ public final class Repository {
   }
 
   void write(String file, byte[] plain) {
-    byte[] sealed = key.seal(file, plain);
-    int payloadBytes = HEADER.length + sealed.length;
+    byte[] encrypted = key.encrypt(file, plain);
+    int payloadBytes = HEADER.length + encrypted.length;
     byte[] bytes =
-        ByteBuffer.allocate(Parity.fileBytes(payloadBytes)).put(HEADER).put(sealed).array();
+        ByteBuffer.allocate(Parity.fileBytes(payloadBytes)).put(HEADER).put(encrypted).array();
     store(file, bytes, Parity.append(bytes, payloadBytes), isStoredTwice(file));
   }
 
@@ -278,10 +279,10 @@ public final class Repository {
   private Copy open(String file, byte[] bytes, int payloadBytes, Integrity found) {
     if (payloadBytes > HEADER.length
         && Arrays.equals(HEADER, 0, HEADER.length, bytes, 0, HEADER.length)) {
-      byte[] sealed = Arrays.copyOfRange(bytes, HEADER.length, payloadBytes);
+      byte[] encrypted = Arrays.copyOfRange(bytes, HEADER.length, payloadBytes);
       List<BackupKey> keys = keys();
       for (int i = 0; i < keys.size(); i++) {
-        Optional<byte[]> plain = keys.get(i).open(file, sealed);
+        Optional<byte[]> plain = keys.get(i).decrypt(file, encrypted);
         if (plain.isPresent()) {
           return new Copy(found, Bytes.copyOf(plain.get()), i == 0);
         }

@@ -1,7 +1,7 @@
 package dev.millrace.backup.format;
 
 import dev.millrace.client.operation.BackupOperations.SnapshotSummary;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import dev.millrace.base.Bytes;
 import dev.millrace.client.operation.BackupOperations.SealedTarget;
 import dev.millrace.client.operation.RecordJson;
 import dev.millrace.model.WrappedKey;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -22,11 +22,11 @@ public record TargetSecrets(
 
   record Variables(Map<String, String> values, List<String> earlierKeys) {}
 
-  /// Decrypts the result of [#seal].
+  /// Decrypts the result of [#encrypt].
   public static TargetSecrets of(SealedTarget sealed, MasterKeys keys) {
     Base64.Decoder base64 = Base64.getDecoder();
     var key = new BackupKey(keys.unwrap(wrappedKey(sealed)));
-    byte[] json = key.open(NAME, base64.decode(sealed.variables())).orElseThrow();
+    byte[] json = key.decrypt(NAME, base64.decode(sealed.variables())).orElseThrow();
     Variables secrets = RecordJson.read(json, Variables.class);
     return new TargetSecrets(sealed.target(), secrets.values(), key, secrets.earlierKeys());
   }
@@ -50,7 +50,7 @@ public record TargetSecrets(
   }
 
   /// Returns whether these master keys can decrypt a target's secrets.
-  public static boolean opens(SealedTarget sealed, MasterKeys keys) {
+  public static boolean canDecrypt(SealedTarget sealed, MasterKeys keys) {
     return MasterKeys.wrapperOf(wrappedKey(sealed)).filter(keys::has).isPresent();
   }
 
@@ -60,7 +60,7 @@ public record TargetSecrets(
   }
 
   /// Encrypts the secrets for storage in the catalog.
-  public SealedTarget seal(MasterKeys keys) {
+  public SealedTarget encrypt(MasterKeys keys) {
     WrappedKey wrapped = key.wrap(keys);
     Base64.Encoder base64 = Base64.getEncoder();
     return new SealedTarget(
@@ -68,13 +68,13 @@ public record TargetSecrets(
         wrapped.masterKeyNumber(),
         base64.encodeToString(wrapped.wrapped().toArray()),
         base64.encodeToString(
-            key.seal(NAME, RecordJson.bytes(new Variables(variables, earlierKeys)))));
+            key.encrypt(NAME, RecordJson.bytes(new Variables(variables, earlierKeys)))));
   }
 
   /// Returns whether a stored target has this recovery key, which makes it the same target even
   /// under another address.
   public boolean isSameAs(SealedTarget other, MasterKeys keys) {
-    return opens(other, keys) && of(other, keys).key().text().equals(key.text());
+    return canDecrypt(other, keys) && of(other, keys).key().text().equals(key.text());
   }
 
   public BackupTarget target() {

@@ -7,15 +7,15 @@ import dev.millrace.backup.format.PackReader;
 import dev.millrace.backup.snapshot.TaskProgress;
 import dev.millrace.backup.snapshot.WorkerPool;
 import dev.millrace.base.Id128;
-import dev.millrace.content.SealedChunks;
+import dev.millrace.content.EncryptedChunks;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
-import dev.millrace.net.VolumeFilling;
+import dev.millrace.net.VolumeRestorer;
 import dev.millrace.wire.ChunkBatch;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -37,13 +37,13 @@ public final class ChunkRestore {
 
   private final BlobIndex index;
   private final Catalog catalog;
-  private final SealedChunks chunks;
+  private final EncryptedChunks chunks;
   private final TaskProgress progress;
   private final AtomicLong doneBytes = new AtomicLong();
   private final AtomicLong missing = new AtomicLong();
 
   public ChunkRestore(
-      BlobIndex index, Catalog catalog, SealedChunks chunks, TaskProgress progress) {
+      BlobIndex index, Catalog catalog, EncryptedChunks chunks, TaskProgress progress) {
     this.index = index;
     this.catalog = catalog;
     this.chunks = chunks;
@@ -55,17 +55,17 @@ public final class ChunkRestore {
   /// @param filled receives each volume's number once it is durable
   /// @return the failure to report if the backup is missing chunks
   public Optional<String> run(
-      long firstVolume, long lastVolume, VolumeFilling filling, LongConsumer filled) {
+      long firstVolume, long lastVolume, VolumeRestorer restorer, LongConsumer filled) {
     Map<VolumeId, Long> sizes = new TreeMap<>();
     LongStream.rangeClosed(firstVolume, lastVolume)
         .mapToObj(VolumeId::new)
         .forEach(volume ->
             named(volume)
-                .forEach(id -> sizes.merge(volume, (long) index.sealedBytes(id), Long::sum)));
+                .forEach(id -> sizes.merge(volume, (long) index.encryptedBytes(id), Long::sum)));
     long totalBytes = sizes.values().stream().mapToLong(Long::longValue).sum();
     try (var pool = WorkerPool.withShortQueue(() -> new PackReader(index.repository()))) {
       sizes.forEach((volume, bytes) -> {
-        filling.fill(volume, bytes, row -> fill(row, pool, totalBytes));
+        restorer.fill(volume, bytes, row -> fill(row, pool, totalBytes));
         filled.accept(volume.value());
       });
     }
@@ -106,7 +106,7 @@ public final class ChunkRestore {
               missing.addAndGet(
                   index.read(reader, selection, batch::add) - selection.blobs().size());
               batch.flush();
-              progress.at(doneBytes.addAndGet(selection.sealedBytes()), totalBytes);
+              progress.at(doneBytes.addAndGet(selection.encryptedBytes()), totalBytes);
             });
           }
         });
@@ -116,7 +116,7 @@ public final class ChunkRestore {
   /// Collects small chunks, so that they share one request and one sync.
   private final class Batch {
     private final Volume volume;
-    private final List<SealedChunk> waiting = new ArrayList<>();
+    private final List<EncryptedChunk> waiting = new ArrayList<>();
     private int bytes;
 
     Batch(Volume volume) {
@@ -124,7 +124,7 @@ public final class ChunkRestore {
     }
 
     void add(Id128 id, byte[] blob, int length) {
-      SealedChunk chunk = Blobs.chunk(id, blob, length);
+      EncryptedChunk chunk = Blobs.chunk(id, blob, length);
       if (!ChunkBatch.takes(chunk)) {
         chunks.put(volume, chunk);
         return;

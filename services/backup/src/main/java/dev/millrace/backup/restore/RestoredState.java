@@ -24,7 +24,7 @@ import dev.millrace.net.Catalog;
 import dev.millrace.net.StorePause;
 import dev.millrace.records.Records;
 import dev.millrace.records.audit.Audit;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

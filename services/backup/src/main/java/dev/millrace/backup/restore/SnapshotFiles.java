@@ -21,10 +21,10 @@ import dev.millrace.model.Extent;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.StoredVersion;
-import dev.millrace.wire.SealedChunk;
-import dev.millrace.wire.seal.ChunkCipher;
-import dev.millrace.wire.seal.DataKey;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.EncryptedChunk;
+import dev.millrace.wire.crypto.ChunkCipher;
+import dev.millrace.wire.crypto.DataKey;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -278,11 +278,13 @@ public final class SnapshotFiles implements AutoCloseable {
     }
   }
 
-  private void open(ChunkCipher cipher, byte[] sealed, OutputStream sink) {
+  private void open(ChunkCipher cipher, byte[] encrypted, OutputStream sink) {
     try {
       for (int i = 0; i < cipher.frameCount(); i++) {
         sink.write(
-            frame, 0, cipher.openFrame(i, sealed, i * SealedChunk.SEALED_FRAME_BYTES, frame, 0));
+            frame,
+            0,
+            cipher.decryptFrame(i, encrypted, i * EncryptedChunk.ENCRYPTED_FRAME_BYTES, frame, 0));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

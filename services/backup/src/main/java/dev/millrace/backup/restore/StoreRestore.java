@@ -12,7 +12,7 @@ import dev.millrace.backup.snapshot.Verification;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.raft.CatalogImport;
 import dev.millrace.client.operation.BackupOperations.BackupReport;
-import dev.millrace.content.SealedChunks;
+import dev.millrace.content.EncryptedChunks;
 import dev.millrace.files.retention.ExpiryForecast;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.StoragePolicy;
@@ -22,9 +22,9 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.monitoring.backup.BackupRecords;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.StorageNodes;
-import dev.millrace.net.VolumeFilling;
+import dev.millrace.net.VolumeRestorer;
 import dev.millrace.net.VolumeService;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ public final class StoreRestore {
   /// @param catalog the catalog's configuration. Its folder must be empty
   /// @param disks empty for a cluster, whose files are copied after its machines have joined
   /// @param settings applies the saved settings, and returns notices for the operator
-  public record Place(
+  public record Destination(
       CatalogConfig catalog,
       Path keyFile,
       Optional<LocalDisks> disks,
@@ -71,10 +71,11 @@ public final class StoreRestore {
     this.progress = progress;
   }
 
-  public BackupReport into(Place place) {
-    CatalogConfig config = place.catalog();
+  public BackupReport into(Destination destination) {
+    CatalogConfig config = destination.catalog();
     MasterKeys keys =
-        MasterKeys.receive(place.keyFile(), snapshot.keys().exportInUse(), new SecureRandom());
+        MasterKeys.receive(
+            destination.keyFile(), snapshot.keys().exportInUse(), new SecureRandom());
     // A cluster's token is derived from its newest key, and the old token may have been revoked.
     keys.addKey();
     try (BlobIndex index = BlobIndex.load(repository, config.folder(), progress::check);
@@ -82,12 +83,12 @@ public final class StoreRestore {
       failures.addAll(
           SnapshotCatalog.read(
               snapshot, new PageReader(index), catalog, done -> progress.at(done, 0)));
-      notes.addAll(place.settings().apply(settings(catalog)));
+      notes.addAll(destination.settings().apply(settings(catalog)));
       config.ids().startAfter(catalog.lastId());
       catalog
           .rows()
           .placeVolumes((old, used) ->
-              place.disks().isEmpty() && used
+              destination.disks().isEmpty() && used
                   ? new Volume(old.id(), old.policy(), List.of(), Volume.State.LOST, 1)
                   : new Volume(old.id(), ONE_COPY, List.of(config.self()), Volume.State.SEALED, 1));
       long lastVolume =
@@ -97,10 +98,10 @@ public final class StoreRestore {
               .orElse(0);
       var restored =
           new BackupRecords.Restored(
-              source.seal(keys),
+              source.encrypt(keys),
               snapshot.id(),
               snapshot.createdMillis(),
-              place.disks().isEmpty() ? Optional.of(1L) : Optional.empty(),
+              destination.disks().isEmpty() ? Optional.of(1L) : Optional.empty(),
               lastVolume,
               Optional.empty());
       notes.addAll(
@@ -108,12 +109,12 @@ public final class StoreRestore {
               .establish(restored, ErasureLog.read(index, snapshot), keys));
       ErasureLog.waiting(repository)
           .ifPresent(it -> notes.add(it + ": repeat any intended erasures in this store"));
-      place
+      destination
           .disks()
           .ifPresent(disks -> {
             fitPolicies(catalog);
-            new ChunkRestore(index, catalog, SealedChunks.of(catalog, disks.nodes()), progress)
-                .run(1, lastVolume, filling(catalog, disks.volumes()), _ -> {})
+            new ChunkRestore(index, catalog, EncryptedChunks.of(catalog, disks.nodes()), progress)
+                .run(1, lastVolume, restorer(catalog, disks.volumes()), _ -> {})
                 .ifPresent(failures::add);
           });
       catalog.finish();
@@ -165,7 +166,7 @@ public final class StoreRestore {
     }
   }
 
-  private static VolumeFilling filling(Catalog catalog, VolumeService volumes) {
+  private static VolumeRestorer restorer(Catalog catalog, VolumeService volumes) {
     return (id, _, writer) -> {
       Volume row = catalog.query(new CatalogQuery.GetVolume(id)).orElseThrow();
       volumes.open(id, row.epoch());

@@ -14,7 +14,7 @@ import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.seal.RecoveryCodec;
+import dev.millrace.wire.crypto.RecoveryCodec;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;

@@ -15,7 +15,7 @@ import dev.millrace.model.Content;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,10 +52,10 @@ final class DamagedFiles {
           if (row.version(bucket.name()) instanceof StoredVersion version
               && lacksChunk(version, index)
               && !erased.covers(version, keys)) {
-            if (found.size() == Findings.MAX_NAMED) {
+            if (found.size() == ProblemMessages.MAX_NAMED) {
               found.put(
                   version.id(),
-                  Findings.message(
+                  ProblemMessages.message(
                       repository,
                       "more files are affected: 'millrace backup get' lists each one that it can't restore"));
               return List.copyOf(found.values());
@@ -74,7 +74,7 @@ final class DamagedFiles {
   }
 
   private static String describe(Repository repository, StoredVersion version, String snapshot) {
-    return Findings.message(
+    return ProblemMessages.message(
         repository,
         "%s a part of %s (version %s, last in snapshot %s): keep every other copy of that file"
             .formatted(

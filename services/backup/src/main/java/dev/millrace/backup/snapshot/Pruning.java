@@ -36,7 +36,7 @@ public final class Pruning {
       BiFunction<List<SnapshotSummary>, Set<String>, Set<String>> kept, LongPredicate thorough) {
 
     /// Returns a policy that also keeps these snapshots, without letting them displace any other.
-    public Policy sparing(List<String> ids) {
+    public Policy alsoKeeping(List<String> ids) {
       return new Policy(
           (all, damaged) -> {
             Set<String> chosen = new HashSet<>(ids);
@@ -75,11 +75,12 @@ public final class Pruning {
   ///   Nothing is deleted then
   public Outcome run(Policy policy, boolean dryRun) {
     List<String> ids = repository.snapshots().ids();
-    try (Inspection inspection = Inspection.begin(repository, scratch, progress, _ -> {})) {
+    try (TargetInspection inspection =
+        TargetInspection.begin(repository, scratch, progress, _ -> {})) {
       List<SnapshotState> states = inspection.mark(ids);
       inspection.requireReadable(dryRun);
       known.found(states);
-      Findings.missing(repository, known.expected(), ids).ifPresent(this::refuse);
+      ProblemMessages.missing(repository, known.expected(), ids).ifPresent(this::refuse);
       states.stream().filter(it -> it.summary().isEmpty()).forEach(this::refuse);
       List<SnapshotSummary> all = states.stream().flatMap(it -> it.summary().stream()).toList();
       Set<String> chosen =
@@ -122,7 +123,7 @@ public final class Pruning {
 
   /// Returns whether no unneeded blob is left.
   private boolean deletePacks(
-      Inspection inspection,
+      TargetInspection inspection,
       Repacking repacking,
       PackPlan plan,
       IndexWriter newIndex,
@@ -153,7 +154,7 @@ public final class Pruning {
   }
 
   private void refuse(SnapshotState snapshot) {
-    refuse(Findings.damaged(repository, snapshot));
+    refuse(ProblemMessages.damaged(repository, snapshot));
   }
 
   private void refuse(String finding) {
@@ -173,12 +174,14 @@ public final class Pruning {
             .distinct()
             .sorted()
             .toList();
-    try (Inspection inspection = Inspection.begin(repository, scratch, progress, _ -> {})) {
+    try (TargetInspection inspection =
+        TargetInspection.begin(repository, scratch, progress, _ -> {})) {
       List<SnapshotState> others = new ArrayList<>(inspection.mark(ids));
       SnapshotState state = others.remove(ids.indexOf(id));
-      if (!force && Findings.unread(repository, state).isPresent()) {
+      if (!force && ProblemMessages.unread(repository, state).isPresent()) {
         throw new MillraceException(
-            ErrorCode.IO_ERROR, Findings.damaged(repository, state) + ". Nothing was deleted");
+            ErrorCode.IO_ERROR,
+            ProblemMessages.damaged(repository, state) + ". Nothing was deleted");
       }
       if (!held && !state.damaged()) {
         throw stays(id, "is intact, so it was kept: use prune to remove intact snapshots");

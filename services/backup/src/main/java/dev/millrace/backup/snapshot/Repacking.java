@@ -22,7 +22,7 @@ final class Repacking {
   /// The most extra space that repacking takes at a time.
   private static final long GROUP_BYTES = 8L * PackWriter.PACK_BYTES;
 
-  private final Inspection inspection;
+  private final TargetInspection inspection;
   private final BlobIndex index;
   private final Repository repository;
   private final TaskProgress progress;
@@ -33,7 +33,7 @@ final class Repacking {
   private long deletedBytes;
 
   /// @param newIndex receives the new packs
-  Repacking(Inspection inspection, IndexWriter newIndex, TaskProgress progress) {
+  Repacking(TargetInspection inspection, IndexWriter newIndex, TaskProgress progress) {
     this.inspection = inspection;
     this.index = inspection.index();
     this.repository = index.repository();
@@ -74,8 +74,8 @@ final class Repacking {
     return new PackPlan.Use(
         pack.id(),
         index.packs().isStoredTwice(pack.id()) ? 2 : 1,
-        needed.sealedBytes(),
-        pack.blobs().stream().mapToLong(Pack.Blob::sealedBytes).sum() - needed.sealedBytes(),
+        needed.encryptedBytes(),
+        pack.blobs().stream().mapToLong(Pack.Blob::encryptedBytes).sum() - needed.encryptedBytes(),
         !repository.integrity(Pack.file(pack.id())).whole(),
         !needed.blobs().stream().map(Pack.Blob::id).allMatch(index::has)
             || !inspection.hasVerified(index.packsSharingWith(pack)));

@@ -20,7 +20,7 @@ import dev.millrace.catalog.rocks.RocksTables;
 import dev.millrace.catalog.state.CatalogRow;
 import dev.millrace.catalog.state.Queries;
 import dev.millrace.catalog.state.RowExport;
-import dev.millrace.content.SealedChunks;
+import dev.millrace.content.EncryptedChunks;
 import dev.millrace.content.erased.ErasedList;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.StoredRecord;
@@ -28,8 +28,8 @@ import dev.millrace.model.catalog.StoredRegistry;
 import dev.millrace.monitoring.backup.BackupRecords;
 import dev.millrace.net.Catalog;
 import dev.millrace.wire.catalog.ListingRow;
+import dev.millrace.wire.crypto.MasterKeys;
 import dev.millrace.wire.member.Registry;
-import dev.millrace.wire.seal.MasterKeys;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -52,7 +52,7 @@ public final class SnapshotWriter {
   public record Source(
       Catalog catalog,
       Consumer<Path> checkpoint,
-      SealedChunks chunks,
+      EncryptedChunks chunks,
       MasterKeys keys,
       Clock clock,
       Map<String, String> settings) {}
@@ -83,7 +83,8 @@ public final class SnapshotWriter {
   public Snapshot write(KnownSnapshots known) {
     repository.target().discardPartial();
     Path checkpoint = scratch.resolve("checkpoint");
-    try (Inspection inspection = Inspection.begin(repository, scratch, progress, newIndex::add)) {
+    try (TargetInspection inspection =
+        TargetInspection.begin(repository, scratch, progress, newIndex::add)) {
       var _ = ErasureLog.find(repository);
       inspection.requireReadable(false);
       newIndex.flush();
@@ -92,7 +93,7 @@ public final class SnapshotWriter {
       long renewal = revision(store.catalog().query(TASK));
       store.checkpoint().accept(checkpoint);
       try (var tables = new RocksTables(checkpoint)) {
-        if (revision(new Queries(tables).answer(TASK)) < renewal) {
+        if (revision(new Queries(tables).execute(TASK)) < renewal) {
           throw new MillraceException(
               ErrorCode.UNAVAILABLE,
               "backup: the catalog returned an outdated checkpoint: check the disk that holds the home, and run it again");

@@ -3,10 +3,10 @@ package dev.millrace.backup.snapshot;
 import dev.millrace.backup.format.BlobIndex;
 import dev.millrace.backup.format.IndexWriter;
 import dev.millrace.backup.format.Integrity;
-import dev.millrace.backup.format.Marker;
 import dev.millrace.backup.format.Pack;
 import dev.millrace.backup.format.PackReader;
 import dev.millrace.backup.format.Repository;
+import dev.millrace.backup.format.TargetMarker;
 import dev.millrace.base.Id128;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,14 +41,15 @@ public final class TargetRepair {
     this.newIndex = new IndexWriter(repository);
   }
 
-  public Outcome run(Marker marker, Path scratch) {
+  public Outcome run(TargetMarker marker, Path scratch) {
     List<String> ids = repository.snapshots().ids();
-    try (Inspection inspection = Inspection.begin(repository, scratch, progress, newIndex::add)) {
+    try (TargetInspection inspection =
+        TargetInspection.begin(repository, scratch, progress, newIndex::add)) {
       List<SnapshotState> states = inspection.mark(ids);
       known.found(states);
-      Optional<String> missing = Findings.missing(repository, known.expected(), ids);
+      Optional<String> missing = ProblemMessages.missing(repository, known.expected(), ids);
       boolean newKey = !marker.earlierKeys().isEmpty();
-      Inspection.documents(ids).forEach(this::repair);
+      TargetInspection.documents(ids).forEach(this::repair);
       repairPacks(inspection.index(), newKey);
       boolean traced =
           missing.isEmpty()
@@ -66,7 +67,7 @@ public final class TargetRepair {
               && states.stream().noneMatch(SnapshotState::damaged);
       if (newKey && sound) {
         progress.requireSoleWriter();
-        repository.claim(new Marker(marker.owner(), marker.disk(), List.of()));
+        repository.claim(new TargetMarker(marker.owner(), marker.disk(), List.of()));
       }
       return new Outcome(states, failures, newKey && !sound);
     }
@@ -112,7 +113,7 @@ public final class TargetRepair {
 
   /// Deletes packs that were read and found corrupt, once everything needed from them is stored
   /// elsewhere. Returns whether the table of contents of every remaining pack is known.
-  private boolean removeLostPacks(Inspection inspection, List<SnapshotState> states) {
+  private boolean removeLostPacks(TargetInspection inspection, List<SnapshotState> states) {
     Set<Id128> lost =
         repository.damage().entrySet().stream()
             .filter(it -> it.getValue() == Integrity.LOST)
@@ -141,22 +142,22 @@ public final class TargetRepair {
 
   /// Returns the failures to report. A loss that an earlier task reported doesn't fail every later
   /// run. An unreadable file does, as long as a snapshot may need it.
-  private List<String> failures(Inspection inspection, List<SnapshotState> states) {
+  private List<String> failures(TargetInspection inspection, List<SnapshotState> states) {
     boolean damaged = states.stream().anyMatch(SnapshotState::damaged);
     Set<String> fresh = Set.copyOf(inspection.newDamage());
-    Map<String, Long> noted = inspection.noted().snapshots();
+    Map<String, Long> noted = inspection.recordedDamage().snapshots();
     return Stream.concat(
             repository.damage().entrySet().stream()
                 .filter(it ->
                     fresh.contains(it.getKey())
                         ? !it.getValue().whole()
                         : damaged && it.getValue() == Integrity.UNREADABLE)
-                .map(it -> Findings.ofFile(repository, it.getKey()))
-                .limit(Findings.MAX_NAMED),
+                .map(it -> ProblemMessages.ofFile(repository, it.getKey()))
+                .limit(ProblemMessages.MAX_NAMED),
             states.stream()
                 .filter(it -> it.damaged() && it.absentParts() > noted.getOrDefault(it.id(), 0L))
-                .map(it -> Findings.damaged(repository, it))
-                .limit(Findings.MAX_NAMED))
+                .map(it -> ProblemMessages.damaged(repository, it))
+                .limit(ProblemMessages.MAX_NAMED))
         .toList();
   }
 }

@@ -7,7 +7,7 @@ import dev.millrace.backup.format.Repository;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.BackupOperations.BackupReport;
-import dev.millrace.monitoring.backup.ReadBack;
+import dev.millrace.monitoring.backup.VerificationProgress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -59,7 +59,7 @@ public final class Verification {
       return run(_ -> false, 0, true, scratch).failures().stream().findFirst();
     } catch (MillraceException e) {
       return Optional.of(
-          Findings.message(
+          ProblemMessages.message(
               repository,
               "damage was found while reading, but has not been recorded: run 'millrace backup verify'"));
     }
@@ -82,21 +82,22 @@ public final class Verification {
   public BackupReport readSlices(int from, int to, Path scratch) {
     Predicate<Id128> chosen =
         pack -> {
-          long slice = Math.unsignedMultiplyHigh(pack.high(), ReadBack.SLICES);
+          long slice = Math.unsignedMultiplyHigh(pack.high(), VerificationProgress.SLICES);
           return slice >= from && slice < to;
         };
-    return run(chosen, (double) (to - from) / ReadBack.SLICES, true, scratch);
+    return run(chosen, (double) (to - from) / VerificationProgress.SLICES, true, scratch);
   }
 
   private BackupReport run(Predicate<Id128> chosen, double share, boolean onlyNew, Path scratch) {
     List<String> ids = repository.snapshots().ids();
-    Optional<String> missing = Findings.missing(repository, known.expected(), ids);
+    Optional<String> missing = ProblemMessages.missing(repository, known.expected(), ids);
     if (ids.isEmpty() && missing.isEmpty()) {
       throw repository.snapshots().none();
     }
-    try (Inspection inspection = Inspection.begin(repository, scratch, progress, _ -> {})) {
+    try (TargetInspection inspection =
+        TargetInspection.begin(repository, scratch, progress, _ -> {})) {
       if (!ids.isEmpty()) {
-        Inspection.documents(ids)
+        TargetInspection.documents(ids)
             .forEach(document -> {
               progress.check();
               var _ = repository.needsRepair(document);
@@ -110,11 +111,11 @@ public final class Verification {
           states.reversed().stream().filter(it -> it.absentParts() > 0).toList();
       if (!onlyNew || !inspection.newDamage().isEmpty()) {
         repository.damage().keySet().stream()
-            .limit(Findings.MAX_NAMED)
-            .forEach(file -> failures.add(Findings.ofFile(repository, file)));
+            .limit(ProblemMessages.MAX_NAMED)
+            .forEach(file -> failures.add(ProblemMessages.ofFile(repository, file)));
         lacking.stream()
-            .limit(Findings.MAX_NAMED)
-            .forEach(it -> failures.add(Findings.damaged(repository, it)));
+            .limit(ProblemMessages.MAX_NAMED)
+            .forEach(it -> failures.add(ProblemMessages.damaged(repository, it)));
         failures.addAll(DamagedFiles.of(inspection.index(), lacking, progress));
       }
       inspection.note(states).ifPresent(failures::add);

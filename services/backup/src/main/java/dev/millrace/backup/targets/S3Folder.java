@@ -2,10 +2,10 @@ package dev.millrace.backup.targets;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.s3client.Document;
+import dev.millrace.s3client.BufferedResponse;
+import dev.millrace.s3client.ErrorResponse;
 import dev.millrace.s3client.ListedVersion;
 import dev.millrace.s3client.ObjectListing;
-import dev.millrace.s3client.Refusal;
 import dev.millrace.s3client.Request;
 import dev.millrace.s3client.S3Client;
 import java.util.ArrayList;
@@ -69,17 +69,17 @@ record S3Folder(BackupTarget target, S3Client client, String bucket, String pref
     return found;
   }
 
-  Document ask(Request request) {
-    return send(() -> client.document(request));
+  BufferedResponse ask(Request request) {
+    return send(() -> client.response(request));
   }
 
   /// Sends a request, and throws if the server refuses it.
-  Document require(Request request) {
-    Document answer = ask(request);
-    if (answer.refusal().isPresent()) {
-      throw failure(answer.refusal().get());
+  BufferedResponse require(Request request) {
+    BufferedResponse response = ask(request);
+    if (response.errorResponse().isPresent()) {
+      throw failure(response.errorResponse().get());
     }
-    return answer;
+    return response;
   }
 
   /// Runs a request. If a server that has responded before still fails after minutes of retries,
@@ -91,33 +91,36 @@ record S3Folder(BackupTarget target, S3Client client, String bucket, String pref
       throw e.code() != ErrorCode.UNAVAILABLE
           ? e
           : target.failure(
-              client.hasAnswered() ? ErrorCode.IO_ERROR : e.code(), String.valueOf(e.getMessage()));
+              client.hasResponded() ? ErrorCode.IO_ERROR : e.code(),
+              String.valueOf(e.getMessage()));
     }
   }
 
-  MillraceException failure(Refusal refusal) {
+  MillraceException failure(ErrorResponse errorResponse) {
     // house: the servers have no common code for a quota
-    if (refusal.status() == 507 || refusal.said().toLowerCase(Locale.ROOT).contains("quota")) {
+    if (errorResponse.status() == 507
+        || errorResponse.describe().toLowerCase(Locale.ROOT).contains("quota")) {
       return target.full();
     }
-    if (refusal.code().equals("NoSuchBucket")) {
+    if (errorResponse.code().equals("NoSuchBucket")) {
       return target.failure(
           ErrorCode.NO_SUCH_FILE,
           "no backup is there, because the server has no such bucket: check the address");
     }
-    if (refusal.archived()) {
+    if (errorResponse.archived()) {
       return target.failure(
           ErrorCode.BAD_INPUT,
-          refusal.failure().getMessage()
+          errorResponse.failure().getMessage()
               + ". A backup needs a storage class that can be read immediately");
     }
-    if (refusal.status() == 401 || refusal.status() == 403) {
+    if (errorResponse.status() == 401 || errorResponse.status() == 403) {
       return target.failure(
           ErrorCode.ACCESS_DENIED,
-          refusal.said() + ": check the access key, its permissions on the bucket, and the clocks");
+          errorResponse.describe()
+              + ": check the access key, its permissions on the bucket, and the clocks");
     }
     return target.failure(
-        refusal.temporary() ? ErrorCode.IO_ERROR : ErrorCode.BAD_INPUT,
-        String.valueOf(refusal.failure().getMessage()));
+        errorResponse.temporary() ? ErrorCode.IO_ERROR : ErrorCode.BAD_INPUT,
+        String.valueOf(errorResponse.failure().getMessage()));
   }
 }

@@ -69,8 +69,8 @@ record S3Inventory(S3Folder folder) {
   }
 
   private Set<Bytes> read(Reply reply, long sizeBytes) throws IOException {
-    if (reply.refusal().isPresent()) {
-      throw folder.failure(reply.refusal().get());
+    if (reply.errorResponse().isPresent()) {
+      throw folder.failure(reply.errorResponse().get());
     }
     try (var body = new DataInputStream(reply.body())) {
       if (sizeBytes == 0 || sizeBytes % ENTRY_BYTES != 0 || !next(body).equals(HEADER)) {

@@ -8,9 +8,9 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketSettings.DefaultRetention;
 import dev.millrace.model.ObjectLock.Retention;
-import dev.millrace.s3client.Document;
+import dev.millrace.s3client.BufferedResponse;
+import dev.millrace.s3client.ErrorResponse;
 import dev.millrace.s3client.ListedVersion;
-import dev.millrace.s3client.Refusal;
 import dev.millrace.s3client.Request;
 import dev.millrace.s3client.protocol.XmlWriter;
 import dev.millrace.s3client.settings.LockXml;
@@ -58,18 +58,18 @@ record S3Locks(S3Folder folder, Clock clock) {
   /// Reads the object lock configuration. Servers without object lock reject the request in various
   /// ways, or respond with a listing.
   private Setting setting() {
-    Document answer = folder.ask(Request.get(folder.bucket(), Map.of("object-lock", "")));
-    if (answer.refusal().isPresent()) {
-      Refusal refusal = answer.refusal().get();
-      if (refusal.temporary()) {
-        throw folder.failure(refusal);
+    BufferedResponse response = folder.ask(Request.get(folder.bucket(), Map.of("object-lock", "")));
+    if (response.errorResponse().isPresent()) {
+      ErrorResponse errorResponse = response.errorResponse().get();
+      if (errorResponse.temporary()) {
+        throw folder.failure(errorResponse);
       }
-      return new Setting(refusal.status() != 403, false, Optional.empty());
+      return new Setting(errorResponse.status() != 403, false, Optional.empty());
     }
-    if (!new String(answer.body().toArray(), UTF_8).contains("ObjectLockEnabled")) {
+    if (!new String(response.body().toArray(), UTF_8).contains("ObjectLockEnabled")) {
       return new Setting(true, false, Optional.empty());
     }
-    return answer.read(
+    return response.read(
         "ObjectLockConfiguration",
         xml ->
             new Setting(
@@ -165,15 +165,15 @@ record S3Locks(S3Folder folder, Clock clock) {
         new XmlWriter("Retention")
             .add("Mode", wanted.mode().name())
             .add("RetainUntilDate", XmlWriter.time(wanted.untilMillis()));
-    Optional<Refusal> refusal =
+    Optional<ErrorResponse> errorResponse =
         folder
             .ask(
                 Request.put(
                     folder.path(folder.file(file)),
                     Map.of("retention", ""),
                     Bytes.copyOf(xml.bytes())))
-            .refusal();
-    if (refusal.isEmpty()) {
+            .errorResponse();
+    if (errorResponse.isEmpty()) {
       return wanted;
     }
     Optional<Retention> present = retention(file);
@@ -183,7 +183,7 @@ record S3Locks(S3Folder folder, Clock clock) {
     if (present.filter(it -> it.mode() != wanted.mode()).isPresent()) {
       return extend(file, new Retention(present.get().mode(), wanted.untilMillis()));
     }
-    throw denied(refusal.get(), "s3:PutObjectRetention");
+    throw denied(errorResponse.get(), "s3:PutObjectRetention");
   }
 
   /// The earlier versions of a file that are still locked, the newest first.
@@ -202,24 +202,26 @@ record S3Locks(S3Folder folder, Clock clock) {
   }
 
   private Optional<Retention> retention(ListedVersion version) {
-    Document answer =
+    BufferedResponse response =
         folder.ask(Request.of("GET", folder.bucket(), version, Map.of("retention", "")));
-    if (answer.refused(Refusal::unset)) {
+    if (response.refused(ErrorResponse::unset)) {
       return Optional.empty();
     }
-    if (answer.refusal().isPresent()) {
-      throw denied(answer.refusal().get(), "s3:GetObjectRetention");
+    if (response.errorResponse().isPresent()) {
+      throw denied(response.errorResponse().get(), "s3:GetObjectRetention");
     }
-    return answer.read("Retention", LockXml::retention);
+    return response.read("Retention", LockXml::retention);
   }
 
-  private MillraceException denied(Refusal refusal, String right) {
-    return refusal.denied()
+  private MillraceException denied(ErrorResponse errorResponse, String right) {
+    return errorResponse.denied()
         ? folder
             .target()
             .failure(
                 ErrorCode.ACCESS_DENIED,
-                refusal.said() + ": the bucket has object lock, so grant the key " + right)
-        : folder.failure(refusal);
+                errorResponse.describe()
+                    + ": the bucket has object lock, so grant the key "
+                    + right)
+        : folder.failure(errorResponse);
   }
 }

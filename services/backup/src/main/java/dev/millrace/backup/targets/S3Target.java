@@ -13,9 +13,9 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
-import dev.millrace.s3client.Document;
+import dev.millrace.s3client.BufferedResponse;
+import dev.millrace.s3client.ErrorResponse;
 import dev.millrace.s3client.ListedVersion;
-import dev.millrace.s3client.Refusal;
 import dev.millrace.s3client.Request;
 import dev.millrace.s3client.S3Address;
 import dev.millrace.s3client.S3Client;
@@ -176,15 +176,15 @@ final class S3Target implements BackupTarget {
   /// Reads a response. A file counts as missing or short only if the S3 server itself says so,
   /// because a proxy can return 404 or 200 too.
   private int read(Reply reply, long offset, byte[] into, int length) throws IOException {
-    if (reply.refusal().isPresent()) {
-      Refusal refusal = reply.refusal().get();
-      if (refusal.code().equals("NoSuchKey")) {
+    if (reply.errorResponse().isPresent()) {
+      ErrorResponse errorResponse = reply.errorResponse().get();
+      if (errorResponse.code().equals("NoSuchKey")) {
         return -1;
       }
-      if (refusal.status() == 416) {
+      if (errorResponse.status() == 416) {
         return 0;
       }
-      throw folder.failure(refusal);
+      throw folder.failure(errorResponse);
     }
     try (InputStream body = reply.body()) {
       Matcher range = RANGE.matcher(reply.header("content-range"));
@@ -220,9 +220,9 @@ final class S3Target implements BackupTarget {
   @Override
   public void delete(String file) {
     requirePresent();
-    Document answer = folder.ask(Request.of("DELETE", folder.path(file), Map.of()));
-    if (answer.refused(it -> !it.code().equals("NoSuchKey"))) {
-      throw folder.failure(answer.refusal().orElseThrow());
+    BufferedResponse response = folder.ask(Request.of("DELETE", folder.path(file), Map.of()));
+    if (response.refused(it -> !it.code().equals("NoSuchKey"))) {
+      throw folder.failure(response.errorResponse().orElseThrow());
     }
     unreadable.remove(file);
   }

@@ -6,7 +6,7 @@ import dev.millrace.backup.targets.StandInS3;
 import dev.millrace.base.Id128;
 import dev.millrace.content.erased.ErasedList;
 import dev.millrace.testkit.SettableClock;
-import dev.millrace.wire.seal.DataKey;
+import dev.millrace.wire.crypto.DataKey;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;

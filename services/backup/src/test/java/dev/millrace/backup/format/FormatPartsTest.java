@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.Id128;
-import dev.millrace.wire.seal.DataKey;
-import dev.millrace.wire.seal.SegmentCipher;
+import dev.millrace.wire.crypto.DataKey;
+import dev.millrace.wire.crypto.SegmentCipher;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Locale;
@@ -58,10 +58,12 @@ final class FormatPartsTest {
   void aValueDoesNotOpenUnderAnotherNameOrWithoutItsEnd() {
     var key = new BackupKey(DataKey.of(random(DataKey.BYTES)));
     byte[] plain = random(SegmentCipher.SEGMENT_BYTES + 5);
-    byte[] sealed = key.seal("a", plain);
-    assertThat(key.open("a", sealed).orElseThrow()).isEqualTo(plain);
-    assertThat(key.open("b", sealed)).isEmpty();
-    assertThat(key.open("a", Arrays.copyOf(sealed, sealed.length - SegmentCipher.sealedLength(5))))
+    byte[] encrypted = key.encrypt("a", plain);
+    assertThat(key.decrypt("a", encrypted).orElseThrow()).isEqualTo(plain);
+    assertThat(key.decrypt("b", encrypted)).isEmpty();
+    assertThat(
+            key.decrypt(
+                "a", Arrays.copyOf(encrypted, encrypted.length - SegmentCipher.encryptedLength(5))))
         .isEmpty();
   }
 

@@ -7,8 +7,8 @@ import dev.millrace.backup.FaultyTarget;
 import dev.millrace.backup.targets.BackupTarget;
 import dev.millrace.base.Id128;
 import dev.millrace.testkit.FuzzTarget;
-import dev.millrace.wire.seal.DataKey;
-import dev.millrace.wire.seal.SegmentCipher;
+import dev.millrace.wire.crypto.DataKey;
+import dev.millrace.wire.crypto.SegmentCipher;
 import java.util.Arrays;
 import java.util.List;
 
@@ -19,14 +19,14 @@ final class PackFuzzTest extends FuzzTarget {
   private static final Pack PACK =
       new Pack(
           new Id128(1, 2),
-          List.of(new Pack.Blob(new Id128(3, 4), 0, SegmentCipher.sealedLength(BLOB.length))));
+          List.of(new Pack.Blob(new Id128(3, 4), 0, SegmentCipher.encryptedLength(BLOB.length))));
 
   private final BackupKey key = new BackupKey(DataKey.of(new byte[DataKey.BYTES]));
 
   @Override
   protected List<byte[]> samples() throws Exception {
     byte[] file = new byte[PACK.fileBytes()];
-    key.packCipher(PACK.id()).seal(BLOB, 0, BLOB.length, file, 0);
+    key.packCipher(PACK.id()).encrypt(BLOB, 0, BLOB.length, file, 0);
     PackWriter.store(new Repository(new FaultyTarget(), key, List.of()), PACK, file, false);
     assertThat(read(file)).isTrue();
     return List.of(file, Arrays.copyOf(file, Parity.payloadBytes(file, file.length)));

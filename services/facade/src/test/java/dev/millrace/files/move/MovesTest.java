@@ -50,7 +50,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.net.JobSources;
 import dev.millrace.records.Records;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -496,11 +496,14 @@ final class MovesTest {
   }
 
   private Stream<Listed> versions(String path) {
-    return new Versions(store.catalog).list(name(path), true, Optional.empty());
+    return new UncheckedVersionLookup(store.catalog).list(name(path), true, Optional.empty());
   }
 
   private List<String> keys() {
-    return new Versions(store.catalog).current(name("")).map(it -> it.key().value()).toList();
+    return new UncheckedVersionLookup(store.catalog)
+        .current(name(""))
+        .map(it -> it.key().value())
+        .toList();
   }
 
   private Millrace user(String name, String folder, Right... rights) {

@@ -77,7 +77,7 @@ final class ExpiryTest {
 
   private List<Listed> history(BucketName bucket) {
     List<Listed> all = new ArrayList<>();
-    History.visit(store.catalog, bucket, "", entry -> all.add(entry.listed()));
+    VersionHistoryReader.visit(store.catalog, bucket, "", entry -> all.add(entry.listed()));
     return all;
   }
 

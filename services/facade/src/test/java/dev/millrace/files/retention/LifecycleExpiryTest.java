@@ -75,7 +75,7 @@ final class LifecycleExpiryTest {
 
   private List<String> left(BucketName bucket) {
     List<String> all = new ArrayList<>();
-    History.visit(
+    VersionHistoryReader.visit(
         store.catalog,
         bucket,
         "",
@@ -256,7 +256,8 @@ final class LifecycleExpiryTest {
     stepAfter(0);
 
     List<Optional<Long>> replacedForKeepRules = new ArrayList<>();
-    History.visit(store.catalog, LAB, "", it -> replacedForKeepRules.add(it.replacedMillis()));
+    VersionHistoryReader.visit(
+        store.catalog, LAB, "", it -> replacedForKeepRules.add(it.replacedMillis()));
     assertThat(replacedForKeepRules).containsExactly(Optional.empty(), Optional.of(nowMillis));
   }
 
@@ -307,7 +308,7 @@ final class LifecycleExpiryTest {
 
   private Map<VersionId, String> states() {
     Map<VersionId, String> states = new HashMap<>();
-    History.visit(
+    VersionHistoryReader.visit(
         store.catalog,
         LAB,
         "",

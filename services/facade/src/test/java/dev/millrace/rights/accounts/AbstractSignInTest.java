@@ -70,7 +70,7 @@ abstract class AbstractSignInTest {
   /// Checks who has left, and returns the alerts.
   final Collection<String> check() {
     store.call(SignInAdminOperations.CHECK, Operation.NONE);
-    return DepartureCheck.alerts(new Records(store.catalog)).values();
+    return DepartedUserCheck.alerts(new Records(store.catalog)).values();
   }
 
   final void addLocal(String name, Role role) {

@@ -65,7 +65,7 @@ public final class FileCopies {
   /// @param volumes the version's volumes; empty if its data is stored in the catalog
   static Copies count(List<Volume> volumes, StoragePolicy policy, ClusterStatus status) {
     List<NodeId> masters =
-        status.masters().stream().map(seat -> seat.master().id().node()).toList();
+        status.masters().stream().map(voter -> voter.master().id().node()).toList();
     List<List<NodeId>> parts =
         volumes.isEmpty()
             ? List.of(masters)

@@ -7,7 +7,7 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.quota.StorageUse;
 import dev.millrace.net.Catalog;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.move.Move;
 import dev.millrace.records.move.MovedKey;
 import java.util.List;
@@ -63,7 +63,7 @@ final class CopyingMove {
     return keys.stream()
         .gather(
             Gatherers.mapConcurrent(
-                AT_ONCE, key -> Versions.unlessMissing(() -> change.apply(key))))
+                AT_ONCE, key -> UncheckedVersionLookup.unlessMissing(() -> change.apply(key))))
         .flatMap(Optional::stream)
         .toList();
   }

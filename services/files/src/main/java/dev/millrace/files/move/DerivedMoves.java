@@ -6,7 +6,7 @@ import dev.millrace.base.Failures;
 import dev.millrace.client.operation.MoveOperations.Effect;
 import dev.millrace.client.operation.MoveOperations.Renamed;
 import dev.millrace.model.catalog.RecordChange;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.move.Move;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -26,7 +26,8 @@ record DerivedMoves(MoveParts parts) {
     long bytes = all.stream().mapToLong(DerivedMoves::bytes).sum();
     for (int asked = 0; asked < all.size(); ) {
       Move added =
-          with(move, all.subList(asked, all.size())).unchanged(new Versions(parts.catalog()));
+          with(move, all.subList(asked, all.size()))
+              .unchanged(new UncheckedVersionLookup(parts.catalog()));
       asked = all.size();
       Iterator<Renamed> results =
           parts.participants().stream().flatMap(it -> it.derived(added)).iterator();
@@ -62,16 +63,16 @@ record DerivedMoves(MoveParts parts) {
 
   /// Adds the effects of the moves that this one will trigger later. The caller has no control over
   /// those moves.
-  void foresee(Move move, Set<Effect> effects) {
+  void predict(Move move, Set<Effect> effects) {
     parts.participants().stream()
         .flatMap(it -> it.consequences(move))
         .map(this::addTo)
         .forEach(later -> {
           parts.participants().stream()
-              .flatMap(it -> it.foresee(later).stream())
+              .flatMap(it -> it.predict(later).stream())
               .map(it -> new Effect("result", it.outcome(), "For the results: " + it.text()))
               .forEach(effects::add);
-          foresee(later, effects);
+          predict(later, effects);
         });
   }
 }

@@ -11,14 +11,14 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.ObjectChecks;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.quota.QuotaScope;
 import dev.millrace.model.quota.StorageUse;
 import dev.millrace.net.Catalog;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.move.Move;
 import dev.millrace.wire.catalog.QuotaRecords;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ final class MovePrecheck {
 
   private final Move move;
   private final Catalog catalog;
-  private final Versions versions;
+  private final UncheckedVersionLookup versions;
   private final long nowMillis;
   private final boolean withHistories;
   private final List<KeyScope> conflicts = new ArrayList<>();
@@ -59,7 +59,7 @@ final class MovePrecheck {
   MovePrecheck(Move move, Catalog catalog, long nowMillis, boolean withHistories) {
     this.move = move;
     this.catalog = catalog;
-    this.versions = new Versions(catalog);
+    this.versions = new UncheckedVersionLookup(catalog);
     this.nowMillis = nowMillis;
     this.withHistories = withHistories;
   }
@@ -139,7 +139,7 @@ final class MovePrecheck {
             .iterator();
     // A file may have been moved away or destroyed since its preview.
     if (!pages.hasNext() && !(asked && move.cutoff().isPresent())) {
-      throw Missing.object(source.name(), rename.from().path());
+      throw NotFoundErrors.object(source.name(), rename.from().path());
     }
     StorageUse use = StorageUse.NONE;
     while (pages.hasNext()) {
@@ -198,7 +198,7 @@ final class MovePrecheck {
   }
 
   private void findConflicts(List<SourceKey> keys) {
-    List<Optional<Listed>> occupants = SourceKey.occupants(versions, keys);
+    List<Optional<Listed>> occupants = SourceKey.filesAtDestination(versions, keys);
     for (int i = 0; i < keys.size(); i++) {
       if (keys.get(i).conflictsWith(occupants.get(i)) && ++conflictCount <= NAMED_CONFLICTS) {
         conflicts.add(keys.get(i).to());

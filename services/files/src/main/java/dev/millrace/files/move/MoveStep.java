@@ -18,7 +18,7 @@ import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.move.Move;
 import dev.millrace.records.move.MoveParticipant;
 import dev.millrace.records.move.MovedKey;
@@ -48,14 +48,14 @@ final class MoveStep {
 
   private final MoveParts parts;
   private final Records records;
-  private final Versions versions;
+  private final UncheckedVersionLookup versions;
   private final MoveOrder order;
   private final Row<MoveState> row;
 
   MoveStep(MoveParts parts, Records records, MoveOrder order, Row<MoveState> row) {
     this.parts = parts;
     this.records = records;
-    this.versions = new Versions(parts.catalog());
+    this.versions = new UncheckedVersionLookup(parts.catalog());
     this.order = order;
     this.row = row;
   }
@@ -189,7 +189,7 @@ final class MoveStep {
     void commit(boolean mayConflict) {
       List<Optional<Listed>> occupants =
           mayConflict
-              ? SourceKey.occupants(versions, keys)
+              ? SourceKey.filesAtDestination(versions, keys)
               : Collections.nCopies(keys.size(), Optional.empty());
       Map<SourceKey, Optional<Listed>> moving = new LinkedHashMap<>();
       Set<SourceKey> changed = SourceKey.changed(versions, move, keys);

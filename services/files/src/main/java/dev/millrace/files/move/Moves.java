@@ -27,12 +27,12 @@ import dev.millrace.records.Handlers;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.audit.Event;
 import dev.millrace.records.move.Move;
 import dev.millrace.records.move.MoveParticipant;
 import dev.millrace.rights.accounts.DenyCheck;
-import dev.millrace.rights.accounts.RightCheck;
+import dev.millrace.rights.accounts.PermissionCheck;
 import dev.millrace.wire.FeatureFormat;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ public final class Moves {
 
   private final MoveParts parts;
   private final Records records;
-  private final Versions versions;
+  private final UncheckedVersionLookup versions;
   private final DerivedMoves derived;
 
   /// The move states that the last run of the background task saw.
@@ -66,7 +66,7 @@ public final class Moves {
   public Moves(MoveParts parts) {
     this.parts = parts;
     this.records = new Records(parts.catalog());
-    this.versions = new Versions(parts.catalog());
+    this.versions = new UncheckedVersionLookup(parts.catalog());
     this.derived = new DerivedMoves(parts);
   }
 
@@ -106,7 +106,7 @@ public final class Moves {
     MovePrecheck precheck = precheck(move, request);
     Set<Effect> effects = new LinkedHashSet<>(effects(move));
     effects.addAll(precheck.effects());
-    derived.foresee(move, effects);
+    derived.predict(move, effects);
     return precheck.plan(List.copyOf(effects));
   }
 
@@ -148,7 +148,7 @@ public final class Moves {
 
   /// Checks the permissions for one rename. A rule at the destination could expire the versions, so
   /// moving them counts as destroying them.
-  private static void requireRights(RightCheck rights, Caller caller, Renamed rename) {
+  private static void requireRights(PermissionCheck rights, Caller caller, Renamed rename) {
     rights.require(caller, Right.READ, rename.from().bucket(), rename.from().path());
     rights.requireDestroy(caller, rename.from().bucket(), rename.from().path());
     rights.require(caller, Right.WRITE, rename.to().bucket(), rename.to().path());

@@ -8,7 +8,7 @@ import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.catalog.ObjectCommand;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.move.Move;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,7 +31,8 @@ record SourceKey(Renamed rename, List<Listed> history) {
 
   /// Streams the keys of a rename that come after `after`, reading one page at a time. A history
   /// that is too long to move is truncated to just over the limit.
-  static Stream<SourceKey> of(Versions versions, Renamed rename, Optional<String> after) {
+  static Stream<SourceKey> of(
+      UncheckedVersionLookup versions, Renamed rename, Optional<String> after) {
     Iterator<Listed> rest = versions.list(rename.from(), true, after).iterator();
     Deque<Listed> ahead = new ArrayDeque<>();
     Supplier<List<Listed>> next =
@@ -55,7 +56,8 @@ record SourceKey(Renamed rename, List<Listed> history) {
 
   /// Returns the current file, if any, at each key's new name. The key of a deleted file never
   /// replaces anything.
-  static List<Optional<Listed>> occupants(Versions versions, List<SourceKey> keys) {
+  static List<Optional<Listed>> filesAtDestination(
+      UncheckedVersionLookup versions, List<SourceKey> keys) {
     return keys.stream()
         .gather(Gatherers.mapConcurrent(AT_ONCE, key -> key.occupant(versions)))
         .toList();
@@ -63,7 +65,7 @@ record SourceKey(Renamed rename, List<Listed> history) {
 
   /// Returns the new names at which the histories of a deleted file and another file would be
   /// merged.
-  static List<KeyScope> joins(Versions versions, List<SourceKey> keys) {
+  static List<KeyScope> joins(UncheckedVersionLookup versions, List<SourceKey> keys) {
     return keys.stream()
         .gather(Gatherers.mapConcurrent(AT_ONCE, key -> key.join(versions)))
         .flatMap(Optional::stream)
@@ -72,7 +74,7 @@ record SourceKey(Renamed rename, List<Listed> history) {
 
   /// The keys that stay where they are because they or their destinations changed after the
   /// preview.
-  static Set<SourceKey> changed(Versions versions, Move move, List<SourceKey> keys) {
+  static Set<SourceKey> changed(UncheckedVersionLookup versions, Move move, List<SourceKey> keys) {
     if (move.cutoff().isEmpty()) {
       return Set.of();
     }
@@ -85,13 +87,13 @@ record SourceKey(Renamed rename, List<Listed> history) {
         .collect(Collectors.toSet());
   }
 
-  private Optional<KeyScope> join(Versions versions) {
+  private Optional<KeyScope> join(UncheckedVersionLookup versions) {
     return Optional.of(to())
         .filter(to -> !to.folder() && occupant(versions).isEmpty())
         .filter(to -> versions.list(to, true, Optional.empty()).anyMatch(it -> !it.deleteMarker()));
   }
 
-  private Optional<Listed> occupant(Versions versions) {
+  private Optional<Listed> occupant(UncheckedVersionLookup versions) {
     KeyScope to = to();
     return live()
         ? versions.current(to).limit(1).filter(it -> it.key().value().equals(to.path())).findFirst()
@@ -119,7 +121,7 @@ record SourceKey(Renamed rename, List<Listed> history) {
 
   /// Returns whether the key is part of an analysis result whose report has a conflict. The key
   /// must then stay too, or it would become part of the other analysis.
-  boolean belongsToSkippedReport(Versions versions) {
+  boolean belongsToSkippedReport(UncheckedVersionLookup versions) {
     String path = from().path();
     String folder = AnalysisResults.folderOf(path);
     if (!AnalysisResults.mayHave(path.substring(folder.length()))) {

@@ -98,7 +98,7 @@ public final class Expiry {
     }
     long results = catalog.query(new CatalogQuery.GetBucket(BucketName.RESULTS)).id();
     records.change(RULES.put(BucketName.RESULTS.value(), RetentionRecords.ofResults(results)));
-    for (Row<Rule> rule : records.all(RULES, "")) {
+    for (Row<StoredKeepRule> rule : records.all(RULES, "")) {
       if (rule.value().byRequests()) {
         records.change(RetentionRecords.beginSurvey(new BucketName(rule.key())));
       }
@@ -121,7 +121,8 @@ public final class Expiry {
           rows.stream()
               .gather(
                   Gatherers.mapConcurrent(
-                      KEYS_AT_ONCE, row -> keys.look(name.apply(row.key()), kind.delete(row))))
+                      KEYS_AT_ONCE,
+                      row -> keys.expireVersions(name.apply(row.key()), kind.delete(row))))
               .mapToLong(Long::longValue)
               .sum();
       if (page.last() || rows.size() < page.entries().size()) {
@@ -145,7 +146,7 @@ public final class Expiry {
   }
 
   private List<RecordChange> surveyPage(Row<Survey> survey) {
-    Optional<Row<Rule>> rule =
+    Optional<Row<StoredKeepRule>> rule =
         records.get(RULES, survey.key()).filter(row -> RetentionRecords.applies(row, catalog));
     if (rule.isEmpty()) {
       return List.of(SURVEYS.delete(survey));

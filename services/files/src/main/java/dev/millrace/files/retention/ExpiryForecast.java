@@ -34,7 +34,7 @@ public final class ExpiryForecast {
     List<String> lines = new ArrayList<>();
     for (Bucket bucket : CatalogQuery.ListBuckets.all(catalog::query).toList()) {
       boolean ofJobs = KeepRules.OF_JOBS.contains(bucket.name());
-      Optional<Rule> rule =
+      Optional<StoredKeepRule> rule =
           ofJobs
               ? Optional.of(RetentionRecords.ofResults(bucket.id()))
               : records

@@ -25,7 +25,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectLock;
 import dev.millrace.model.ObjectRef;
@@ -43,7 +43,7 @@ import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.rights.accounts.DenyCheck;
-import dev.millrace.rights.accounts.RightCheck;
+import dev.millrace.rights.accounts.PermissionCheck;
 import dev.millrace.wire.FeatureFormat;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,28 +69,28 @@ public final class KeepRules {
 
   private final Catalog catalog;
   private final Records records;
-  private final RightCheck rights;
+  private final PermissionCheck rights;
   private final DenyCheck denials;
   private final Audit audit;
-  private final Requests requests;
+  private final DownloadCounter downloadCounter;
   private final Clock clock;
   private final long periodMillis;
 
   public KeepRules(
       Catalog catalog,
-      RightCheck rights,
+      PermissionCheck rights,
       DenyCheck denials,
       Audit audit,
-      Requests requests,
+      DownloadCounter downloadCounter,
       Clock clock) {
     this.catalog = catalog;
     this.records = new Records(catalog);
     this.rights = rights;
     this.denials = denials;
     this.audit = audit;
-    this.requests = requests;
+    this.downloadCounter = downloadCounter;
     this.clock = clock;
-    this.periodMillis = requests.period().toMillis();
+    this.periodMillis = downloadCounter.period().toMillis();
   }
 
   public static List<Kind<?>> kinds() {
@@ -118,7 +118,7 @@ public final class KeepRules {
     var ref = new ObjectRef(bucket, request.key(), request.version());
     ObjectVersion version = catalog.query(new CatalogQuery.GetVersion(ref));
     if (version instanceof DeleteMarker) {
-      throw Missing.deleted(ref, version.id());
+      throw NotFoundErrors.deleted(ref, version.id());
     }
     if (bucket.system() && !OF_JOBS.contains(bucket)) {
       throw invalid(
@@ -143,14 +143,14 @@ public final class KeepRules {
             catalog,
             catalog.query(new CatalogQuery.GetBucket(bucket)),
             clock.currentMillis(),
-            requests.period());
-    History.Position position = History.positionOf(catalog, version);
+            downloadCounter.period());
+    VersionHistoryReader.Position position = VersionHistoryReader.positionOf(catalog, version);
     RetentionForecast.Version it = forecast.version(position.listed());
     RetentionForecast.Lifetime lifetime =
         forecast.lifetime(key, it, position.successor().map(forecast::version), position.newer());
     boolean old = position.successor().isPresent();
     boolean replaceable = isReplaceable(version);
-    Rule rule = ruleOf(bucket);
+    StoredKeepRule rule = ruleOf(bucket);
     Count count = count(bucket, key, version.id());
     Optional<Long> byRule =
         rule.end(
@@ -164,27 +164,29 @@ public final class KeepRules {
         forecast.covering(key, it).filter(by -> by.noncurrent().isPresent()).findFirst();
     String reason;
     if (deletion.isPresent()) {
-      reason = Reasons.of(deletion.get());
-    } else if (!byRule.map(count::prolong).equals(byRule)) {
+      reason = ExpiryExplanations.of(deletion.get());
+    } else if (!byRule.map(count::effectiveExpiry).equals(byRule)) {
       reason = "kept longer for a link";
     } else if (bucket.system() && !bucket.equals(BucketName.RESULTS)) {
-      reason = "the inputs, logs and pieces of jobs are kept for " + Reasons.time(periodMillis);
+      reason =
+          "the inputs, logs and pieces of jobs are kept for "
+              + ExpiryExplanations.time(periodMillis);
     } else if (byRule.isEmpty() && later.isPresent() && !replaceable) {
       reason =
           "it has no expiry date yet, but "
-              + Reasons.name(later.get().id())
+              + ExpiryExplanations.name(later.get().id())
               + " deletes old versions";
     } else if (!rule.endsSomething() && forecast.hasLifecycle() && !replaceable) {
       reason = "none of its bucket's lifecycle rules expires it";
     } else {
-      reason = Reasons.of(rule, old, replaceable, byRule, periodMillis);
+      reason = ExpiryExplanations.of(rule, old, replaceable, byRule, periodMillis);
     }
     Optional<ObjectLock> lock =
         Optional.of(forecast.lock(it)).filter(held -> held.holds(clock.earliestMillis(), false));
     return new Why(
         lifetime.endMillis(),
         rule.byRequests() ? count.requests() : 0,
-        reason + lock.map(held -> "; " + Reasons.of(held)).orElse(""),
+        reason + lock.map(held -> "; " + ExpiryExplanations.of(held)).orElse(""),
         deletion,
         lock);
   }
@@ -218,7 +220,8 @@ public final class KeepRules {
     return Records.retrying(() -> {
       Optional<Row<Count>> row = records.get(COUNTS, name);
       Count before = row.map(Row::value).orElse(Count.NONE);
-      var after = new Count(before.requests(), Optional.of(before.prolong(request.untilMillis())));
+      var after =
+          new Count(before.requests(), Optional.of(before.effectiveExpiry(request.untilMillis())));
       records.requireFormat(FeatureFormat.INDEXES);
       records.change(
           List.of(
@@ -240,19 +243,19 @@ public final class KeepRules {
         .orElse(Count.NONE);
   }
 
-  private Rule ruleOf(BucketName bucket) {
+  private StoredKeepRule ruleOf(BucketName bucket) {
     return ruleOf(bucket, records.get(RULES, bucket.value()));
   }
 
   /// Fails with NO_SUCH_BUCKET if the bucket does not exist.
-  private Rule ruleOf(BucketName bucket, Optional<Row<Rule>> stored) {
+  private StoredKeepRule ruleOf(BucketName bucket, Optional<Row<StoredKeepRule>> stored) {
     long id = catalog.query(new CatalogQuery.GetBucket(bucket)).id();
     return bucket.system()
         ? RetentionRecords.ofResults(id)
         : stored
             .map(Row::value)
             .filter(rule -> rule.bucketId() == id)
-            .orElse(new Rule(id, Optional.empty(), false, 0));
+            .orElse(new StoredKeepRule(id, Optional.empty(), false, 0));
   }
 
   private KeepRule show(Caller caller, BucketName bucket) {
@@ -263,7 +266,7 @@ public final class KeepRules {
     return view(caller, bucket, ruleOf(bucket));
   }
 
-  private KeepRule view(Caller caller, BucketName bucket, Rule rule) {
+  private KeepRule view(Caller caller, BucketName bucket, StoredKeepRule rule) {
     // A rule's ID and filter can reveal the names of folders that the caller can't see.
     boolean detailed = rights.may(caller, Right.READ, bucket, "");
     return new KeepRule(
@@ -273,7 +276,7 @@ public final class KeepRules {
         periodMillis,
         StoredBucketRules.lifecycle(records, bucket, rule.bucketId()).stream()
             .filter(LifecycleRule::enabled)
-            .flatMap(it -> Reasons.limits(it, detailed))
+            .flatMap(it -> ExpiryExplanations.limits(it, detailed))
             .toList());
   }
 
@@ -302,14 +305,16 @@ public final class KeepRules {
           "time for old versions: out of range: choose 1 second to " + MAX_TIME.toDays() + " days");
     }
     return Records.retrying(() -> {
-      Optional<Row<Rule>> stored = records.get(RULES, bucket.value());
-      Rule before = ruleOf(bucket, stored);
+      Optional<Row<StoredKeepRule>> stored = records.get(RULES, bucket.value());
+      StoredKeepRule before = ruleOf(bucket, stored);
       Optional<Long> age =
           request.oldVersionsMillis().or(before::oldVersionsMillis).filter(it -> it > 0);
       boolean byRequests = request.byRequests().orElse(before.byRequests());
       boolean same = age.equals(before.oldVersionsMillis()) && byRequests == before.byRequests();
-      Rule rule =
-          same ? before : Rule.set(before.bucketId(), age, byRequests, clock.currentMillis());
+      StoredKeepRule rule =
+          same
+              ? before
+              : StoredKeepRule.set(before.bucketId(), age, byRequests, clock.currentMillis());
       if (!same && rule.endsSomething()) {
         rights.requireDestroy(caller, bucket, "");
       }
@@ -323,7 +328,8 @@ public final class KeepRules {
     });
   }
 
-  private void store(Caller caller, BucketName bucket, Optional<Row<Rule>> stored, Rule rule) {
+  private void store(
+      Caller caller, BucketName bucket, Optional<Row<StoredKeepRule>> stored, StoredKeepRule rule) {
     List<RecordChange> changes = new ArrayList<>();
     RecordChange change =
         rule.endsSomething() ? RULES.put(bucket.value(), rule) : RULES.delete(bucket.value());
@@ -335,10 +341,10 @@ public final class KeepRules {
             .formatted(
                 bucket,
                 rule.byRequests() ? "by-requests" : "always",
-                rule.oldVersionsMillis().map(Reasons::time).orElse("always"));
+                rule.oldVersionsMillis().map(ExpiryExplanations::time).orElse("always"));
     changes.add(audit.entry(caller, "set-keep-rule", subject));
     records.change(changes);
-    requests.ruleChanged();
+    downloadCounter.ruleChanged();
   }
 
   private void destroyOld(Caller caller, OldVersion old) {
@@ -346,7 +352,7 @@ public final class KeepRules {
     String name = old.bucket() + "/" + old.key();
     if (old.version().equals(old.current())) {
       List<Listed> newest = new ArrayList<>();
-      History.ofKey(
+      VersionHistoryReader.ofKey(
           catalog, old.bucket(), old.key(), it -> newest.add(it.listed()) && newest.size() < 2);
       if (newest.size() != 1
           || !newest.getFirst().deleteMarker()

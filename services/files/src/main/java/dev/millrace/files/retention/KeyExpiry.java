@@ -77,7 +77,7 @@ final class KeyExpiry {
   /// @param name `BUCKET/KEY`
   /// @param done the change that deletes the triggering record
   /// @return the number of versions and delete markers destroyed
-  long look(String name, RecordChange done) {
+  long expireVersions(String name, RecordChange done) {
     int slash = name.indexOf('/');
     var evaluation =
         new Evaluation(
@@ -118,9 +118,9 @@ final class KeyExpiry {
           .all(COUNTS, RetentionRecords.countPrefix(bucket, key))
           .forEach(row -> counts.put(row.key(), row));
       orphans.putAll(counts);
-      History.ofKey(catalog, bucket, key, this::note);
+      VersionHistoryReader.ofKey(catalog, bucket, key, this::note);
       List<RecordChange> changes = new ArrayList<>(List.of(done));
-      Optional<Row<Rule>> rule = records.get(RULES, bucket.value());
+      Optional<Row<StoredKeepRule>> rule = records.get(RULES, bucket.value());
       if (rule.isPresent() && !RetentionRecords.applies(rule.get(), catalog)) {
         changes.add(RULES.delete(rule.get()));
         rule = Optional.empty();
@@ -158,7 +158,7 @@ final class KeyExpiry {
     }
 
     /// @return when to examine the key again
-    private Optional<Long> expire(Row<Rule> rule) {
+    private Optional<Long> expire(Row<StoredKeepRule> rule) {
       lockable = catalog.query(new CatalogQuery.GetBucket(bucket)).settings().objectLock();
       ExpiryPlan plan =
           ExpiryPlan.of(List.copyOf(history), entry -> end(rule.value(), entry), nowMillis);
@@ -178,7 +178,7 @@ final class KeyExpiry {
 
     /// Adds a delete marker above the current version. Checking the version's count rewrites the
     /// count record, so it has to be read again.
-    private void hide(Row<Rule> rule, Listed listed) {
+    private void hide(Row<StoredKeepRule> rule, Listed listed) {
       String name = countKey(listed);
       Row<Count> count = counts.get(name);
       var marker = new VersionId(ids.timeOrdered());
@@ -195,12 +195,12 @@ final class KeyExpiry {
       }
     }
 
-    private Optional<Long> end(Rule rule, Entry entry) {
+    private Optional<Long> end(StoredKeepRule rule, Entry entry) {
       Row<Count> row = counts.get(countKey(entry.listed()));
       Count count = row == null ? Count.NONE : row.value();
       return rule.end(
               entry.listed().storedMillis(), entry.replacedMillis(), count.requests(), periodMillis)
-          .map(count::prolong)
+          .map(count::effectiveExpiry)
           .map(at ->
               at <= nowMillis && (isInUse(entry.listed().version()) || isLocked(entry.listed()))
                   ? nowMillis + IN_USE_MILLIS
@@ -214,7 +214,7 @@ final class KeyExpiry {
           && version.stored().details().lock().holds(nowMillis, false);
     }
 
-    private void execute(Row<Rule> rule, RecordChange count, CatalogCommand<?> command) {
+    private void execute(Row<StoredKeepRule> rule, RecordChange count, CatalogCommand<?> command) {
       var _ =
           records.change(
               List.of(RetentionRecords.stillInForce(rule), count),

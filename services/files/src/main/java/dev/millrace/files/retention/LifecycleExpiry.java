@@ -23,7 +23,7 @@ import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -136,7 +136,7 @@ public final class LifecycleExpiry {
     }
 
     boolean bucketExists() {
-      return new Versions(catalog).hasBucket(bucket, row.value().bucketId());
+      return new UncheckedVersionLookup(catalog).hasBucket(bucket, row.value().bucketId());
     }
 
     void run() {
@@ -149,7 +149,7 @@ public final class LifecycleExpiry {
       for (String prefix : prefixes) {
         if (prefixes.stream()
             .noneMatch(other -> !other.equals(prefix) && prefix.startsWith(other))) {
-          History.visit(catalog, bucket, prefix, this::look);
+          VersionHistoryReader.visit(catalog, bucket, prefix, this::look);
           endKey();
         }
       }

@@ -70,7 +70,7 @@ public final class RetentionForecast {
   private final Records records;
   private final Bucket bucket;
   private final long nowMillis;
-  private final Optional<Rule> keepRule;
+  private final Optional<StoredKeepRule> keepRule;
   private final List<LifecycleRule> lifecycle;
   private final long periodMillis;
 
@@ -297,7 +297,8 @@ public final class RetentionForecast {
                 || rule.filter().hasTags(version.details().get().tags()));
   }
 
-  private Optional<Long> keptUntil(Rule rule, Version version, Optional<Version> successor) {
+  private Optional<Long> keptUntil(
+      StoredKeepRule rule, Version version, Optional<Version> successor) {
     if (!rule.byRequests() && successor.isEmpty()) {
       return Optional.empty();
     }
@@ -315,7 +316,7 @@ public final class RetentionForecast {
             successor.map(Version::storedMillis),
             count.requests(),
             periodMillis)
-        .map(count::prolong);
+        .map(count::effectiveExpiry);
   }
 
   /// Returns the first time at or after `millis` at which the version isn't locked.

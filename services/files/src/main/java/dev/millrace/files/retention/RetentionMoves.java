@@ -17,7 +17,7 @@ import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.move.Move;
 import dev.millrace.records.move.MoveParticipant;
 import dev.millrace.records.move.MovedKey;
@@ -78,7 +78,7 @@ public final class RetentionMoves implements MoveParticipant {
       RetentionForecast source,
       RetentionForecast target,
       ChangePlan.Builder plan) {
-    Versions versions = records.versions();
+    UncheckedVersionLookup versions = records.versions();
     boolean vacant = versions.isVacant(rename.to());
     versions
         .histories(rename.from(), Optional.empty())

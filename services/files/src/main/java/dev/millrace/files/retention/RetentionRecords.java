@@ -8,7 +8,7 @@ import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Row;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -27,7 +27,7 @@ final class RetentionRecords {
     static final Count NONE = new Count(0, Optional.empty());
 
     /// Returns a version's effective expiry time, given the time that its rule assigns.
-    long prolong(long endMillis) {
+    long effectiveExpiry(long endMillis) {
       return Math.max(endMillis, keptUntilMillis.orElse(0L));
     }
   }
@@ -37,7 +37,8 @@ final class RetentionRecords {
 
   /// The keep rules, keyed by bucket name. While a bucket has a rule, the catalog writes a
   /// [#CHANGED] record for each new version in it.
-  static final Kind<Rule> RULES = new Kind<>(ChangeFeed.WATCHED, Rule.class, Kind.Access.NONE);
+  static final Kind<StoredKeepRule> RULES =
+      new Kind<>(ChangeFeed.WATCHED, StoredKeepRule.class, Kind.Access.NONE);
 
   /// The keys whose expiry times must be recomputed, as `BUCKET/KEY`.
   static final Kind<Mark> CHANGED = new Kind<>(ChangeFeed.CHANGED, Mark.class, Kind.Access.NONE);
@@ -79,12 +80,12 @@ final class RetentionRecords {
   }
 
   /// Returns a change that must be committed with every change to a rule.
-  static RecordChange retire(Row<Rule> rule) {
+  static RecordChange retire(Row<StoredKeepRule> rule) {
     return RETIRED.put(Long.toString(rule.revision()), new Mark());
   }
 
   /// Returns a no-op change that fails if the rule has changed since it was read.
-  static RecordChange stillInForce(Row<Rule> rule) {
+  static RecordChange stillInForce(Row<StoredKeepRule> rule) {
     return RETIRED.delete(Long.toString(rule.revision())).expecting(0);
   }
 
@@ -93,13 +94,14 @@ final class RetentionRecords {
   }
 
   /// Returns the rule for the results of jobs that have no named output.
-  static Rule ofResults(long bucketId) {
-    return new Rule(bucketId, Optional.empty(), true, 0);
+  static StoredKeepRule ofResults(long bucketId) {
+    return new StoredKeepRule(bucketId, Optional.empty(), true, 0);
   }
 
   /// Returns whether a stored rule belongs to the current bucket with that name, and not to an
   /// earlier one.
-  static boolean applies(Row<Rule> rule, Catalog catalog) {
-    return new Versions(catalog).hasBucket(new BucketName(rule.key()), rule.value().bucketId());
+  static boolean applies(Row<StoredKeepRule> rule, Catalog catalog) {
+    return new UncheckedVersionLookup(catalog)
+        .hasBucket(new BucketName(rule.key()), rule.value().bucketId());
   }
 }

@@ -19,7 +19,7 @@ final class RuleCount implements Predicate<Entry> {
 
   private final Records records;
   private final BucketName bucket;
-  private final Rule rule;
+  private final StoredKeepRule rule;
   private final long periodMillis;
   private final long firstMillis;
   private final boolean hasCounts;
@@ -29,7 +29,7 @@ final class RuleCount implements Predicate<Entry> {
   private long later;
 
   private RuleCount(
-      Records records, BucketName bucket, Rule rule, long periodMillis, long nowMillis) {
+      Records records, BucketName bucket, StoredKeepRule rule, long periodMillis, long nowMillis) {
     this.records = records;
     this.bucket = bucket;
     this.rule = rule;
@@ -43,10 +43,10 @@ final class RuleCount implements Predicate<Entry> {
   }
 
   static RuleCount of(
-      Catalog catalog, BucketName bucket, Rule rule, long periodMillis, long nowMillis) {
+      Catalog catalog, BucketName bucket, StoredKeepRule rule, long periodMillis, long nowMillis) {
     var count = new RuleCount(new Records(catalog), bucket, rule, periodMillis, nowMillis);
     if (rule.endsSomething()) {
-      History.visit(catalog, bucket, "", count);
+      VersionHistoryReader.visit(catalog, bucket, "", count);
     }
     return count;
   }
@@ -91,6 +91,6 @@ final class RuleCount implements Predicate<Entry> {
   private Optional<Long> end(Entry entry, Count count) {
     return rule.end(
             entry.listed().storedMillis(), entry.replacedMillis(), count.requests(), periodMillis)
-        .map(count::prolong);
+        .map(count::effectiveExpiry);
   }
 }

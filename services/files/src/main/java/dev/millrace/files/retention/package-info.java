@@ -1,9 +1,9 @@
 /// Decides how long versions are kept, and deletes them when they expire. A bucket can have
-/// Millrace's own keep rule (`Rule`) and S3 lifecycle rules.
+/// Millrace's own keep rule (`StoredKeepRule`) and S3 lifecycle rules.
 ///
 /// Start with `KeepRules`, which sets a keep rule and explains a version's expiry date. The catalog
-/// marks changed keys, and `Requests` counts downloads. `Expiry` then passes each changed or due
-/// key to `KeyExpiry`, which destroys the expired versions. `LifecycleExpiry` applies lifecycle
+/// marks changed keys, and `DownloadCounter` counts downloads. `Expiry` then passes each changed or
+/// due key to `KeyExpiry`, which destroys the expired versions. `LifecycleExpiry` applies lifecycle
 /// rules separately. Every date shown to users comes from `RetentionForecast`, which must agree
 /// with both.
 @NullMarked

@@ -14,7 +14,7 @@ record OpenUpload(
     Upload upload,
     Optional<String> modified,
     int parts,
-    SealedState sealed,
+    ResumableUploadSecrets sealed,
     Optional<Long> cutoff) {
   static final Kind<OpenUpload> OPEN = new Kind<>("upload", OpenUpload.class, Kind.Access.NONE);
 

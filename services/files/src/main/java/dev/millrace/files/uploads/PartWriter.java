@@ -24,14 +24,14 @@ import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.UploadPart;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.WrappedKey;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -128,7 +128,7 @@ record PartWriter(
     VersionId version = VersionId.parse(upload.id());
     ContentWriter writer =
         content.write(
-            new WriteOrder(
+            new VersionWriteSpec(
                 upload.bucket(), upload.key(), version, key, open.parts(), whole, true, false),
             md5);
     try {
@@ -161,7 +161,7 @@ record PartWriter(
             after,
             open.modified(),
             open.parts() + 1,
-            SealedState.of(key, md5, keys, ids),
+            ResumableUploadSecrets.of(key, md5, keys, ids),
             open.cutoff());
     VersionId id = new VersionId(ids.timeOrdered());
     var part =

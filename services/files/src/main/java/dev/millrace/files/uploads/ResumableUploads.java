@@ -22,7 +22,7 @@ import dev.millrace.content.ContentStore;
 import dev.millrace.content.QuotaCheck;
 import dev.millrace.content.ResumableMd5;
 import dev.millrace.model.BucketName;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.FeedOrigin;
@@ -34,7 +34,7 @@ import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.wire.FeatureFormat;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.List;
@@ -123,7 +123,7 @@ public final class ResumableUploads {
     try {
       return step.get();
     } catch (MillraceException e) {
-      throw e.code() == ErrorCode.NO_SUCH_BUCKET ? Missing.bucket(bucket, List.of()) : e;
+      throw e.code() == ErrorCode.NO_SUCH_BUCKET ? NotFoundErrors.bucket(bucket, List.of()) : e;
     }
   }
 
@@ -168,10 +168,11 @@ public final class ResumableUploads {
               0,
               request.metadata(),
               UploadExpiry.ofOpen(clock));
-      SealedState sealed = SealedState.of(keys.newDataKey(), new ResumableMd5(), keys, ids);
+      ResumableUploadSecrets encrypted =
+          ResumableUploadSecrets.of(keys.newDataKey(), new ResumableMd5(), keys, ids);
       var open =
           new OpenUpload(
-              upload, request.modified().map(Instant::toString), 0, sealed, request.cutoff());
+              upload, request.modified().map(Instant::toString), 0, encrypted, request.cutoff());
       if (upload.finished()) {
         var nothing = new UploadBody(InputStream.nullInputStream(), 0);
         return writePart(new Row<>(key(upload.id()), 0, open), nothing);

@@ -13,7 +13,7 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -37,7 +37,8 @@ public record UnfinishedUpload(KeyScope file, KeyScope parts, Runnable abort) {
                       new StoredParts(catalog).destroy(row.key());
                     }));
     Stream<UnfinishedUpload> multipart =
-        Versions.unlessMissing(() -> catalog.query(new CatalogQuery.GetBucket(scope.bucket())))
+        UncheckedVersionLookup.unlessMissing(
+                () -> catalog.query(new CatalogQuery.GetBucket(scope.bucket())))
             .stream()
             .flatMap(bucket -> multipart(new MultipartRows(catalog), bucket, scope.path()));
     return Stream.concat(resumable, multipart).filter(upload -> scope.covers(upload.file)).toList();

@@ -20,8 +20,8 @@ import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.UploadOperations;
 import dev.millrace.client.operation.UploadOperations.Upload;
 import dev.millrace.cluster.OpenVolumes;
+import dev.millrace.content.EncryptedContentStore;
 import dev.millrace.content.LocalFiles;
-import dev.millrace.content.SealedContentStore;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ListRequest;
@@ -41,7 +41,7 @@ import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.MemoryNodes;
 import dev.millrace.testkit.SettableClock;
 import dev.millrace.testkit.TestKeys;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -75,8 +75,8 @@ final class ResumableUploadsTest {
   private final IdSource ids = new IdSource(clock, new SecureRandom());
   private final VolumeLeases leases =
       new OpenVolumes(catalog, nodes.volumes(), LostChunks.NONE, new SecureRandom());
-  private final SealedContentStore content =
-      new SealedContentStore(
+  private final EncryptedContentStore content =
+      new EncryptedContentStore(
           catalog, nodes, leases, keys, ids, Clock.system(), new BufferPool(32 << 20));
   private final Files files = new LocalFiles(catalog, content, leases, ids, _ -> {});
   private final Audit audit = Audit.shortLived(new Records(new MemoryCatalog(clock)), clock, ids);
@@ -337,9 +337,9 @@ final class ResumableUploadsTest {
   void theRecordHasNoBytesOfTheFile() {
     create(100);
     send(0, 63);
-    String sealed =
+    String encrypted =
         new Records(catalog).get(OpenUpload.OPEN, "ann." + id).orElseThrow().value().sealed().md5();
-    assertThat(new String(Base64.getDecoder().decode(sealed), ISO_8859_1))
+    assertThat(new String(Base64.getDecoder().decode(encrypted), ISO_8859_1))
         .doesNotContain(new String(bytes, 0, 8, ISO_8859_1));
   }
 

@@ -8,13 +8,13 @@ import dev.millrace.client.operation.AlertOperations.AlertSettings;
 import dev.millrace.client.operation.AlertOperations.ChangeAlertSettings;
 import dev.millrace.http.client.WebhookClient;
 import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.records.EncryptedSecret;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.SealedSecret;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.wire.FeatureFormat;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ public record StoredAlertSettings(Records records, MasterKeys keys) {
   private static final int MAX_URL_CHARACTERS = 4096;
 
   /// [AlertDestinations] with the webhook's URL encrypted.
-  record Encrypted(Optional<SealedSecret> webhook, String format, Optional<String> email) {}
+  record Encrypted(Optional<EncryptedSecret> webhook, String format, Optional<String> email) {}
 
   record FileCopy(String node, Encrypted destinations) {}
 
@@ -159,14 +159,14 @@ public record StoredAlertSettings(Records records, MasterKeys keys) {
 
   private Encrypted encrypt(AlertDestinations plain) {
     return new Encrypted(
-        plain.webhook().map(url -> SealedSecret.of(url.toString().getBytes(UTF_8), keys)),
+        plain.webhook().map(url -> EncryptedSecret.of(url.toString().getBytes(UTF_8), keys)),
         plain.format(),
         plain.email());
   }
 
   private AlertDestinations decrypt(Encrypted stored) {
     return new AlertDestinations(
-        stored.webhook().map(secret -> URI.create(new String(secret.open(keys), UTF_8))),
+        stored.webhook().map(secret -> URI.create(new String(secret.decrypt(keys), UTF_8))),
         stored.format(),
         stored.email());
   }

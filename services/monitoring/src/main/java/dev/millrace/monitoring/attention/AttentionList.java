@@ -1,7 +1,7 @@
 package dev.millrace.monitoring.attention;
 
-import dev.millrace.analyses.OpenFindings;
-import dev.millrace.analyses.OpenFindings.Marked;
+import dev.millrace.analyses.UnreviewedAnalyses;
+import dev.millrace.analyses.UnreviewedAnalyses.Marked;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -31,7 +31,11 @@ import java.util.stream.Stream;
 /// computed for each request from what the caller may currently read. Only the "seen" marks are
 /// stored, and they contain no paths. Thread-safe.
 public record AttentionList(
-    Records records, OpenFindings findings, OwnItems own, Audit audit, Clock clock) {
+    Records records,
+    UnreviewedAnalyses findings,
+    AccountAttentionItems own,
+    Audit audit,
+    Clock clock) {
   /// The items that one account has marked as seen for itself only.
   ///
   /// @param ids the item ids, oldest first
@@ -88,14 +92,15 @@ public record AttentionList(
             : Optional.of(new Seen(caller.name(), clock.currentMillis()));
     Map<String, String> subjects = new LinkedHashMap<>();
     Map<String, Item> others = new HashMap<>();
-    own.of(caller, Set.of()).forEach(item -> others.put(OwnItems.stem(item.id()), item));
+    own.of(caller, Set.of())
+        .forEach(item -> others.put(AccountAttentionItems.stem(item.id()), item));
     boolean known = false;
     for (String id : request.ids()) {
-      Item other = others.get(OwnItems.stem(id));
+      Item other = others.get(AccountAttentionItems.stem(id));
       Marked marked =
           other != null
-              ? new Marked.Personal(OwnItems.subject(other))
-              : OpenFindings.jobOf(id)
+              ? new Marked.Personal(AccountAttentionItems.subject(other))
+              : UnreviewedAnalyses.jobOf(id)
                   .map(job -> findings.mark(caller, job, seen))
                   .orElseGet(Marked.Unknown::new);
       known |= !(marked instanceof Marked.Unknown);

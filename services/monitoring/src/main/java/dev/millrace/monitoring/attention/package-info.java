@@ -1,6 +1,6 @@
 /// Builds the list of items that need a user's attention, and remembers which ones each user has
 /// seen. Start with `AttentionList`, which combines open analysis findings with the caller's
-/// `OwnItems` on every request and filters out the items marked as seen.
+/// `AccountAttentionItems` on every request and filters out the items marked as seen.
 @NullMarked
 package dev.millrace.monitoring.attention;
 

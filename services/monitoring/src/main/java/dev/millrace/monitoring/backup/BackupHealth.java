@@ -184,7 +184,7 @@ public final class BackupHealth {
           "the old recovery key can still decrypt " + name, plugIn + "run 'millrace backup run'");
     }
     Duration unread = since(disk.readBack().doneMillis().orElse(disk.addedMillis()));
-    return scheduled && unread.compareTo(ReadBack.ROUND.multipliedBy(2)) > 0
+    return scheduled && unread.compareTo(VerificationProgress.ROUND.multipliedBy(2)) > 0
         ? reminder(
             "the data in " + name + " hasn't been fully verified for " + words(unread),
             plugIn + "run 'millrace backup verify'")

@@ -59,7 +59,10 @@ public final class DiskRecords {
   /// Returns the names of a target's disks to which some erasure hasn't been applied yet.
   public List<String> unerased(String address) {
     ErasedList erased = ErasedList.read(records.versions().catalog());
-    return of(address).stream().filter(disk -> disk.lacks(erased)).map(StoredDisk::name).toList();
+    return of(address).stream()
+        .filter(disk -> disk.mayHoldErasedFiles(erased))
+        .map(StoredDisk::name)
+        .toList();
   }
 
   /// Whether a target is known to share a disk with the store.

@@ -51,7 +51,7 @@ public record SnapshotIds(
   }
 
   /// Returns the state after a listing from which these snapshots were missing.
-  public SnapshotIds lacking(List<String> ids) {
+  public SnapshotIds withMissing(List<String> ids) {
     return new SnapshotIds(
         expected, unsettled, minus(expected, minus(expected, ids)), damaged, held);
   }

@@ -21,7 +21,7 @@ public record StoredDisk(
     Optional<Long> lastGoodMillis,
     long cleanMillis,
     SnapshotIds snapshots,
-    ReadBack readBack,
+    VerificationProgress readBack,
     boolean earlierKey,
     Optional<Long> erasures,
     Optional<Boolean> onStoreDisk) {
@@ -35,7 +35,7 @@ public record StoredDisk(
         Optional.empty(),
         cleanMillis,
         SnapshotIds.NONE,
-        new ReadBack(nowMillis, 0, Optional.empty()),
+        new VerificationProgress(nowMillis, 0, Optional.empty()),
         false,
         Optional.empty(),
         Optional.empty());
@@ -48,7 +48,7 @@ public record StoredDisk(
     });
   }
 
-  public StoredDisk with(ReadBack next) {
+  public StoredDisk with(VerificationProgress next) {
     return edit(it -> it.readBack = next);
   }
 
@@ -70,7 +70,7 @@ public record StoredDisk(
 
   /// Returns whether files that the store has erased may still be restorable from this disk's
   /// snapshots.
-  public boolean lacks(ErasedList erased) {
+  public boolean mayHoldErasedFiles(ErasedList erased) {
     return !erased.isEmpty()
         && (lastGoodMillis.isPresent() || !snapshots.expected().isEmpty())
         && erasures
@@ -98,7 +98,7 @@ public record StoredDisk(
     Optional<Long> lastGoodMillis = lastGoodMillis();
     long cleanMillis = cleanMillis();
     SnapshotIds snapshots = snapshots();
-    ReadBack readBack = readBack();
+    VerificationProgress readBack = readBack();
     boolean earlierKey = earlierKey();
     Optional<Long> erasures = erasures();
     Optional<Boolean> onStoreDisk = onStoreDisk();

@@ -3,8 +3,8 @@
 ///
 /// Start with `BackupRecords`, which holds the targets, the schedule and the running task. Backup
 /// tasks record their results there and in `DiskRecords`. `BackupHealth` turns these records into
-/// health problems and alerts, and `BackupRemains` tells an erasure which targets may still contain
-/// the data.
+/// health problems and alerts, and `BackupWithErasedData` tells an erasure which targets may still
+/// contain the data.
 @NullMarked
 package dev.millrace.monitoring.backup;
 

@@ -18,9 +18,9 @@ import dev.millrace.net.duty.Duty;
 import dev.millrace.net.duty.DutyRun;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.feed.Feed;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -188,7 +188,8 @@ public final class EventSender {
   }
 
   private boolean isDeleted(Subscription subscription) {
-    return !new Versions(catalog).hasBucket(subscription.bucket(), subscription.bucketId());
+    return !new UncheckedVersionLookup(catalog)
+        .hasBucket(subscription.bucket(), subscription.bucketId());
   }
 
   private static Row<Long> cursor(Feed feed, Subscription subscription) {

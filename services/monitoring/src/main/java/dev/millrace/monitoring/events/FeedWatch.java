@@ -8,7 +8,7 @@ import dev.millrace.base.Waits;
 import dev.millrace.client.s3.BucketEvents;
 import dev.millrace.client.s3.EventFilter;
 import dev.millrace.model.Bucket;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.feed.Feed;
 import java.time.Duration;
@@ -51,7 +51,8 @@ final class FeedWatch implements BucketEvents.Watch {
   public List<BucketEvents.Message> poll() {
     Feed.Batch batch = read();
     if (batch.entries().stream().anyMatch(entry -> entry.bucketId() != bucket.id())) {
-      throw Missing.bucket(bucket.name(), "it was deleted and made again, so watch the new one");
+      throw NotFoundErrors.bucket(
+          bucket.name(), "it was deleted and made again, so watch the new one");
     }
     if (batch.end() == position) {
       Waits.pause("watch", PAUSE);

@@ -14,9 +14,9 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
+import dev.millrace.records.ContendedUpdates;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.Updates;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.records.feed.Feed;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ public final class StoredBucketEvents implements BucketEvents {
   private final Audit audit;
   private final IdSource ids;
   private final Clock clock;
-  private final Updates updates = new Updates();
+  private final ContendedUpdates updates = new ContendedUpdates();
 
   /// The account of each open watch.
   @GuardedBy("this")

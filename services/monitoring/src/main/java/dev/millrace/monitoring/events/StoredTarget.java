@@ -6,10 +6,10 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.http.client.WebhookClient;
+import dev.millrace.records.EncryptedSecret;
 import dev.millrace.records.Kind;
-import dev.millrace.records.SealedSecret;
 import dev.millrace.wire.FeatureFormat;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.io.IOException;
 import java.net.URI;
 import java.util.HashMap;
@@ -26,8 +26,8 @@ import java.util.regex.Pattern;
 ///   release 0.3, whose receivers always get the AWS format
 record StoredTarget(
     String server,
-    SealedSecret url,
-    Optional<SealedSecret> authorization,
+    EncryptedSecret url,
+    Optional<EncryptedSecret> authorization,
     Optional<Boolean> formByArn) {
   static final Kind<StoredTarget> KIND =
       new Kind<>("event-target", StoredTarget.class, Kind.Access.GRANTS)
@@ -56,9 +56,9 @@ record StoredTarget(
     try {
       Map<String, String> headers = new HashMap<>(Map.of("Content-Type", "application/json"));
       authorization.ifPresent(
-          secret -> headers.put("Authorization", new String(secret.open(keys), UTF_8)));
+          secret -> headers.put("Authorization", new String(secret.decrypt(keys), UTF_8)));
       WebhookClient.post(
-          URI.create(new String(url.open(keys), UTF_8)),
+          URI.create(new String(url.decrypt(keys), UTF_8)),
           headers,
           json,
           name -> Optional.ofNullable(System.getenv(name)));

@@ -16,15 +16,15 @@ import dev.millrace.client.operation.EventOperations.SetEventTarget;
 import dev.millrace.http.client.WebhookClient;
 import dev.millrace.model.catalog.FeedEntry;
 import dev.millrace.net.Catalog;
+import dev.millrace.records.EncryptedSecret;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.SealedSecret;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.records.feed.Feed;
 import dev.millrace.wire.FeatureFormat;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
@@ -86,8 +86,8 @@ public final class TargetAdmin {
     var target =
         new StoredTarget(
             url.getScheme() + "://" + url.getAuthority(),
-            seal(url.toASCIIString()),
-            request.token().map(token -> seal(token.contains(" ") ? token : "Bearer " + token)),
+            encrypt(url.toASCIIString()),
+            request.token().map(token -> encrypt(token.contains(" ") ? token : "Bearer " + token)),
             records
                 .get(StoredTarget.KIND, name)
                 .map(row -> row.value().formByArn())
@@ -99,8 +99,8 @@ public final class TargetAdmin {
     return find(name);
   }
 
-  private SealedSecret seal(String text) {
-    return SealedSecret.of(text.getBytes(UTF_8), keys);
+  private EncryptedSecret encrypt(String text) {
+    return EncryptedSecret.of(text.getBytes(UTF_8), keys);
   }
 
   private void test(String name) {

@@ -1,6 +1,6 @@
-/// Tracks an administrator's first setup steps. Its only class, `FirstDayRecords`, stores the
-/// confirmation that the master key has been copied. The confirmation no longer counts once the key
-/// is rotated.
+/// Tracks an administrator's first setup steps. Its only class, `KeyBackupConfirmations`, stores
+/// the confirmation that the master key has been copied. The confirmation no longer counts once the
+/// key is rotated.
 @NullMarked
 package dev.millrace.monitoring.firstday;
 

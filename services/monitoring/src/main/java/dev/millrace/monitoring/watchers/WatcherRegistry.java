@@ -21,7 +21,7 @@ import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.rights.accounts.Accounts;
-import dev.millrace.rights.accounts.RightCheck;
+import dev.millrace.rights.accounts.PermissionCheck;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +29,7 @@ import java.util.Optional;
 /// Handles the operations on watchers. Users see and remove the watchers of their own account, and
 /// administrators all of them. Thread-safe. See decision 244.
 public record WatcherRegistry(
-    Records records, RightCheck rights, Accounts accounts, Audit audit, Clock clock) {
+    Records records, PermissionCheck rights, Accounts accounts, Audit audit, Clock clock) {
   private static final int MAX_WATCHERS = 1000;
   private static final int MAX_ACCOUNT_WATCHERS = 200;
   private static final int MAX_PROBLEMS = 5;

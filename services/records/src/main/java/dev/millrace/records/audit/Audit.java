@@ -59,11 +59,11 @@ public final class Audit implements AutoCloseable {
 
   static final Kind<Batch> BATCHES = new Kind<>("audit", Batch.class, Kind.Access.NONE);
 
-  private record Act(String user, String address, Event event) {}
+  private record Action(String user, String address, Event event) {}
 
   private static final int HOURLY_ACTS = 1_000;
 
-  private record Seen(Act act, long firstMillis, int count) {}
+  private record RepeatedAction(Action action, long firstMillis, int count) {}
 
   private final Records records;
   private final Clock clock;
@@ -73,10 +73,10 @@ public final class Audit implements AutoCloseable {
   private final ReentrantLock writing = new ReentrantLock();
 
   /// The hour in which [#recordHourly] last recorded each act.
-  private final LruMap<Act, Long> recordedHours = new LruMap<>(HOURLY_ACTS);
+  private final LruMap<Action, Long> recordedHours = new LruMap<>(HOURLY_ACTS);
 
   @GuardedBy("this")
-  private final Map<Act, Seen> waiting = new LinkedHashMap<>();
+  private final Map<Action, RepeatedAction> waiting = new LinkedHashMap<>();
 
   @GuardedBy("this")
   private final Map<String, Integer> refusals = new HashMap<>();
@@ -121,11 +121,11 @@ public final class Audit implements AutoCloseable {
 
   /// Records an event, unless the same caller has already caused it in the current hour.
   public synchronized void recordHourly(Caller caller, Event event) {
-    Seen seen = now(caller, event);
-    long hour = TimeUnit.MILLISECONDS.toHours(seen.firstMillis);
-    if (!recordedHours.get(seen.act).equals(Optional.of(hour))) {
-      recordedHours.put(seen.act, hour);
-      add(seen);
+    RepeatedAction repeatedAction = now(caller, event);
+    long hour = TimeUnit.MILLISECONDS.toHours(repeatedAction.firstMillis);
+    if (!recordedHours.get(repeatedAction.action).equals(Optional.of(hour))) {
+      recordedHours.put(repeatedAction.action, hour);
+      add(repeatedAction);
     }
   }
 
@@ -151,19 +151,22 @@ public final class Audit implements AutoCloseable {
     return batch(List.of(now(caller, Event.of(action, subject))));
   }
 
-  private Seen now(Caller caller, Event event) {
-    return new Seen(new Act(caller.name(), caller.address(), event), clock.currentMillis(), 1);
+  private RepeatedAction now(Caller caller, Event event) {
+    return new RepeatedAction(
+        new Action(caller.name(), caller.address(), event), clock.currentMillis(), 1);
   }
 
-  private synchronized void add(Seen seen) {
-    Act act =
-        (waiting.size() < WAITING_ENTRIES || waiting.containsKey(seen.act))
-            ? seen.act
-            : new Act("", "", Event.of("entries-lost", "the catalog did not take them"));
+  private synchronized void add(RepeatedAction repeatedAction) {
+    Action action =
+        (waiting.size() < WAITING_ENTRIES || waiting.containsKey(repeatedAction.action))
+            ? repeatedAction.action
+            : new Action("", "", Event.of("entries-lost", "the catalog did not take them"));
     waiting.merge(
-        act,
-        new Seen(act, seen.firstMillis, seen.count),
-        (a, b) -> new Seen(a.act, Math.min(a.firstMillis, b.firstMillis), a.count + b.count));
+        action,
+        new RepeatedAction(action, repeatedAction.firstMillis, repeatedAction.count),
+        (a, b) ->
+            new RepeatedAction(
+                a.action, Math.min(a.firstMillis, b.firstMillis), a.count + b.count));
     if (writer == null && !closed) {
       writer =
           duties.start(
@@ -180,7 +183,7 @@ public final class Audit implements AutoCloseable {
   public void flush() {
     writing.lock();
     try {
-      Deque<Seen> entries = take();
+      Deque<RepeatedAction> entries = take();
       while (!entries.isEmpty()) {
         write(entries);
       }
@@ -189,26 +192,26 @@ public final class Audit implements AutoCloseable {
     }
   }
 
-  private synchronized Deque<Seen> take() {
-    Deque<Seen> entries = new ArrayDeque<>(waiting.values());
+  private synchronized Deque<RepeatedAction> take() {
+    Deque<RepeatedAction> entries = new ArrayDeque<>(waiting.values());
     waiting.clear();
     return entries;
   }
 
   /// Removes the entries of one command from `entries`, and writes them.
-  private void write(Deque<Seen> entries) {
-    List<Seen> taken = new ArrayList<>();
+  private void write(Deque<RepeatedAction> entries) {
+    List<RepeatedAction> taken = new ArrayList<>();
     List<RecordChange> batches = new ArrayList<>();
     while (!entries.isEmpty() && batches.size() < COMMAND_BATCHES) {
       int first = taken.size();
       for (int chars = 0; chars < BATCH_CHARS && !entries.isEmpty(); ) {
-        Seen next = entries.remove();
+        RepeatedAction next = entries.remove();
         taken.add(next);
         chars +=
             ENTRY_CHARS
-                + next.act.user.length()
-                + next.act.address.length()
-                + next.act.event.chars();
+                + next.action.user.length()
+                + next.action.address.length()
+                + next.action.event.chars();
       }
       batches.add(batch(taken.subList(first, taken.size())));
     }
@@ -224,8 +227,8 @@ public final class Audit implements AutoCloseable {
   }
 
   /// Writes a [Batch] without Jackson's mapper, whose loading would double the time of a command.
-  private RecordChange batch(List<Seen> entries) {
-    long newest = entries.stream().mapToLong(Seen::firstMillis).max().orElseThrow();
+  private RecordChange batch(List<RepeatedAction> entries) {
+    long newest = entries.stream().mapToLong(RepeatedAction::firstMillis).max().orElseThrow();
     Id128 id = ids.timeOrdered();
     return RecordChange.put(
         BATCHES.name(),
@@ -233,16 +236,16 @@ public final class Audit implements AutoCloseable {
         Bytes.copyOf(new JsonObject().withObjects("entries", entries, Audit::json).bytes()));
   }
 
-  private static JsonObject json(Seen seen) {
-    Event event = seen.act.event;
+  private static JsonObject json(RepeatedAction repeatedAction) {
+    Event event = repeatedAction.action.event;
     JsonObject json =
         new JsonObject()
-            .with("timeMillis", seen.firstMillis)
-            .with("user", seen.act.user)
-            .with("address", seen.act.address)
+            .with("timeMillis", repeatedAction.firstMillis)
+            .with("user", repeatedAction.action.user)
+            .with("address", repeatedAction.action.address)
             .with("action", event.action())
             .with("subject", event.subject())
-            .with("count", seen.count);
+            .with("count", repeatedAction.count);
     event.target().ifPresent(it -> json.withTexts("sources", event.sources()).with("target", it));
     event.job().ifPresent(it -> json.with("job", it.toString()));
     return json;

@@ -26,7 +26,7 @@ public final class AuditReader {
   private final AuditLog log;
 
   /// The trace of the last search, which its further pages use.
-  private volatile Optional<FileTrace> lastTrace = Optional.empty();
+  private volatile Optional<FileAuditFilter> lastTrace = Optional.empty();
 
   public AuditReader(Records records, Audit audit) {
     this.records = records;
@@ -59,7 +59,7 @@ public final class AuditReader {
     long since = request.sinceMillis().orElse(0L);
     long until = request.untilMillis().orElse(Long.MAX_VALUE);
     String cursor = request.after().orElseGet(log::start);
-    Optional<FileTrace> trace =
+    Optional<FileAuditFilter> auditFilter =
         request.file().map(file -> trace(file, request.after().isPresent()));
     List<AuditEntry> found = new ArrayList<>();
     for (int step = 0; step < STEPS; step++) {
@@ -77,7 +77,8 @@ public final class AuditReader {
         part.entries().stream()
             .filter(entry -> since <= entry.timeMillis() && entry.timeMillis() < until)
             .filter(entry -> request.user().map(entry.user()::equals).orElse(true))
-            .flatMap(entry -> trace.map(it -> it.select(entry)).orElse(Optional.of(entry)).stream())
+            .flatMap(entry ->
+                auditFilter.map(it -> it.select(entry)).orElse(Optional.of(entry)).stream())
             .forEach(found::add);
         cursor = part.cursor();
       }
@@ -85,15 +86,15 @@ public final class AuditReader {
     return page(found, Optional.of(cursor));
   }
 
-  private FileTrace trace(String asked, boolean continued) {
+  private FileAuditFilter trace(String asked, boolean continued) {
     String file = asked.replaceFirst("^(mr|s3)://", "").replaceFirst("^[^/]*$", "$0/");
     var _ = new BucketName(file.split("/", 2)[0]);
-    FileTrace trace =
+    FileAuditFilter auditFilter =
         lastTrace
             .filter(it -> continued && it.file().equals(file))
-            .orElseGet(() -> FileTrace.of(file, log, records.versions()));
-    lastTrace = Optional.of(trace);
-    return trace;
+            .orElseGet(() -> FileAuditFilter.of(file, log, records.versions()));
+    lastTrace = Optional.of(auditFilter);
+    return auditFilter;
   }
 
   private static AuditPage page(List<AuditEntry> found, Optional<String> next) {

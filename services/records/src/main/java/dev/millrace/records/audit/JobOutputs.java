@@ -5,7 +5,7 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.catalog.SourceRecords;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,13 +15,13 @@ import java.util.Set;
 /// this, so it asks the catalog. If the job's record has been deleted, the result is unknown. Not
 /// thread-safe.
 final class JobOutputs {
-  private final Versions versions;
+  private final UncheckedVersionLookup versions;
 
   // Cache the last spec, because a job's entries are consecutive.
   private Optional<JobId> last = Optional.empty();
   private Optional<JobSpec> lastSpec = Optional.empty();
 
-  JobOutputs(Versions versions) {
+  JobOutputs(UncheckedVersionLookup versions) {
     this.versions = versions;
   }
 

@@ -4,7 +4,7 @@ import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.MoveOperations.Renamed;
 import dev.millrace.model.KeyScope;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import java.util.List;
 import java.util.Optional;
 
@@ -49,12 +49,12 @@ public record Move(
   }
 
   /// Whether a file stays where it is because it or its destination changed after the preview.
-  public boolean changed(Versions versions, KeyScope from, KeyScope to) {
+  public boolean changed(UncheckedVersionLookup versions, KeyScope from, KeyScope to) {
     return versions.changedSince(from, cutoff) || versions.changedSince(to, cutoff);
   }
 
   /// This move without the individually named files that have [#changed]. Their results stay too.
-  public Move unchanged(Versions versions) {
+  public Move unchanged(UncheckedVersionLookup versions) {
     return new Move(
         caller,
         renames.stream().filter(it -> !changed(versions, it.from(), it.to())).toList(),

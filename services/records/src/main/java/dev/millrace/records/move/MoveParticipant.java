@@ -33,7 +33,7 @@ public interface MoveParticipant {
   }
 
   /// Predicts what [#plan] will return when a consequent move is made.
-  default List<Effect> foresee(Move consequence) {
+  default List<Effect> predict(Move consequence) {
     return plan(consequence);
   }
 

@@ -44,14 +44,15 @@ final class AccessKeys {
 
   private final Accounts.Parts parts;
   private final Records records;
-  private final Directory directory;
+  private final AccountLookup accountLookup;
   private final KeyLimits limits;
   private final PolicyRules policies;
 
-  AccessKeys(Accounts.Parts parts, Directory directory, KeyLimits limits, PolicyRules policies) {
+  AccessKeys(
+      Accounts.Parts parts, AccountLookup accountLookup, KeyLimits limits, PolicyRules policies) {
     this.parts = parts;
     this.records = parts.records();
-    this.directory = directory;
+    this.accountLookup = accountLookup;
     this.limits = limits;
     this.policies = policies;
   }
@@ -93,7 +94,7 @@ final class AccessKeys {
     return stored(id)
         .filter(this::valid)
         .flatMap(key ->
-            directory
+            accountLookup
                 .caller(key.account(), id)
                 .map(caller ->
                     new S3Access.Key(
@@ -137,12 +138,12 @@ final class AccessKeys {
   static List<RecordChange> endAll(Records records, Account account) {
     return Stream.concat(
             of(records, StoredKey.LASTING, account).map(row -> StoredKey.LASTING.delete(row.key())),
-            EndedKeys.forgetting(records, account, _ -> true).stream())
+            RevokedKeys.changesToForget(records, account, _ -> true).stream())
         .toList();
   }
 
   private List<AccessKey> ended(Optional<Account> account) {
-    return EndedKeys.list(records, account, parts.clock().currentMillis());
+    return RevokedKeys.list(records, account, parts.clock().currentMillis());
   }
 
   private List<AccessKey> list(Account account) {
@@ -196,7 +197,7 @@ final class AccessKeys {
     StoredKey key =
         StoredKey.of(
             parts, account, wanted.key(), Optional.of(wanted.secretKey()), Optional.empty());
-    Optional<Row<StoredKey>> before = lasting(id);
+    Optional<Row<StoredKey>> before = findPermanentKey(id);
     Optional<StoredKey> present = before.map(Row::value).filter(this::valid);
     if (present.filter(it -> !it.account().equals(account.id())).isPresent()) {
       throw taken(id, present.get());
@@ -209,7 +210,8 @@ final class AccessKeys {
   private List<RecordChange> storing(
       Caller caller, Account account, String id, StoredKey key, Optional<Row<StoredKey>> before) {
     List<RecordChange> changes = makeRoom(account, id);
-    changes.addAll(EndedKeys.forgetting(records, account, ended -> ended.accessKey().equals(id)));
+    changes.addAll(
+        RevokedKeys.changesToForget(records, account, ended -> ended.accessKey().equals(id)));
     changes.add(StoredKey.LASTING.put(id, key).expecting(before.map(Row::revision).orElse(0L)));
     changes.add(parts.audit().entry(caller, "create-access-key", key.user() + " " + id));
     return changes;
@@ -221,7 +223,7 @@ final class AccessKeys {
         parts.audit().entry(caller, "revoke-access-key", key.value().user() + " " + key.key()));
   }
 
-  Optional<Row<StoredKey>> lasting(String id) {
+  Optional<Row<StoredKey>> findPermanentKey(String id) {
     return records.get(StoredKey.LASTING, id);
   }
 
@@ -248,7 +250,7 @@ final class AccessKeys {
       if (key.limited() || secret.isPresent()) {
         records.requireFormat(FeatureFormat.INDEXES);
       }
-      Optional<Row<StoredKey>> before = lasting(id);
+      Optional<Row<StoredKey>> before = findPermanentKey(id);
       if (before.filter(it -> valid(it.value())).isEmpty()) {
         List<RecordChange> changes = storing(caller, row.value(), id, key, before);
         changes.add(Account.KIND.replace(row, row.value()));
@@ -300,7 +302,7 @@ final class AccessKeys {
     String id = request.accessKey();
     List<RecordChange> changes =
         new ArrayList<>(
-            EndedKeys.forgetting(records, account, ended -> ended.accessKey().equals(id)));
+            RevokedKeys.changesToForget(records, account, ended -> ended.accessKey().equals(id)));
     if (stored(id).filter(key -> key.account().equals(account.id())).isPresent()) {
       changes.add(kindOf(id).delete(id));
     }
@@ -315,7 +317,7 @@ final class AccessKeys {
   }
 
   private Row<Account> named(Caller caller, Optional<String> user) {
-    return directory.named(caller, user, "access keys");
+    return accountLookup.named(caller, user, "access keys");
   }
 
   private static Stream<Row<StoredKey>> of(Records records, Kind<StoredKey> kind, Account account) {

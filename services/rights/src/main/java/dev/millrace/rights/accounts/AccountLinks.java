@@ -19,7 +19,7 @@ import java.util.Optional;
 
 /// The operations by which an administrator changes the [ExternalLink] of an existing account.
 record AccountLinks(
-    Accounts.Parts parts, Directory directory, Users users, StoredSettings settings) {
+    Accounts.Parts parts, AccountLookup accountLookup, Users users, StoredSettings settings) {
   void addTo(Handlers handlers) {
     handlers.add(SignInAdminOperations.LINK, this::link);
     handlers.add(SignInAdminOperations.UNLINK, (caller, request) -> unlink(caller, request.name()));
@@ -34,7 +34,7 @@ record AccountLinks(
           "account '%s': exactly one identity is required: specify an LDAP user name or an OpenID subject"
               .formatted(name));
     }
-    if (directory.accounts().stream()
+    if (accountLookup.accounts().stream()
         .filter(Account::localAdministrator)
         .map(Account::name)
         .toList()
@@ -57,7 +57,7 @@ record AccountLinks(
     String old = OpenIdProvider.normalIssuer(request.oldIssuer());
     String issuer = issuer();
     List<User> moved = new ArrayList<>();
-    for (Account account : directory.accounts()) {
+    for (Account account : accountLookup.accounts()) {
       account
           .external()
           .filter(link -> !link.ldap() && link.issuer().equals(old))
@@ -77,7 +77,7 @@ record AccountLinks(
   /// Links an account to a new identity. The groups from any earlier link are kept, so that the
   /// next sign-in can remove those memberships.
   private User relink(Caller caller, String name, ExternalLink to) {
-    return directory.view(
+    return accountLookup.view(
         users.update(
             caller,
             name,
@@ -98,7 +98,7 @@ record AccountLinks(
   /// Converts a linked account to a local one. Its e-mail address is removed, because it came from
   /// the external source and would become a sign-in name.
   private User unlink(Caller caller, String name) {
-    return directory.view(
+    return accountLookup.view(
         users.update(
             caller,
             name,

@@ -23,7 +23,7 @@ import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.audit.Audit;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +46,7 @@ public final class Accounts {
       Function<BucketName, Bucket> createBucket,
       Audit audit,
       Passwords passwords,
-      Throttle throttle,
+      PasswordThrottle throttle,
       MasterKeys keys,
       Clock clock,
       SecureRandom random) {
@@ -62,19 +62,19 @@ public final class Accounts {
     }
   }
 
-  private record Shown(String token, boolean confidential, boolean used) {}
+  private record SetupLinkState(String token, boolean confidential, boolean used) {}
 
   private final Records records;
-  private final Directory directory;
+  private final AccountLookup accountLookup;
   private final Credentials credentials;
   private final AccessKeys accessKeys;
   private final Users users;
   private final TemporaryKeys temporaryKeys;
-  private final Withheld withheld;
+  private final DisabledCapabilities disabledCapabilities;
   private final AttachedPolicies attached;
   private final RootAccount root;
   private final PolicyRules policies;
-  private final ExpiringCache<Shown, Caller> byToken;
+  private final ExpiringCache<SetupLinkState, Caller> byToken;
   private final ExternalSignIn external;
   private final SignInAdmin signInAdmin;
   private final ExpiringCache<String, S3Access.Key> byAccessKey;
@@ -92,56 +92,59 @@ public final class Accounts {
     this.policies = policies;
     this.byToken = new ExpiringCache<>(parts.clock());
     this.byAccessKey = new ExpiringCache<>(parts.clock());
-    this.directory = new Directory(parts.records(), parts.catalog());
+    this.accountLookup = new AccountLookup(parts.records(), parts.catalog());
     var limits = new KeyLimits(parts.catalog(), parts.records());
     var settings = new StoredSettings(parts);
     var rules = new SessionRules(settings::get);
     this.credentials =
         new Credentials(
             parts.records(),
-            directory,
+            accountLookup,
             limits,
             parts.audit(),
             parts.clock(),
             parts.random(),
             rules);
-    this.accessKeys = new AccessKeys(parts, directory, limits, policies);
-    this.temporaryKeys = new TemporaryKeys(parts, directory);
-    this.withheld = new Withheld(parts, directory);
-    this.users = new Users(parts, directory, credentials);
+    this.accessKeys = new AccessKeys(parts, accountLookup, limits, policies);
+    this.temporaryKeys = new TemporaryKeys(parts, accountLookup);
+    this.disabledCapabilities = new DisabledCapabilities(parts, accountLookup);
+    this.users = new Users(parts, accountLookup, credentials);
     this.attached =
         new AttachedPolicies(
-            parts, directory, new NamedPolicies(records, directory, parts.audit(), policies));
-    this.root = new RootAccount(parts, directory, users, accessKeys);
-    var groups = new Groups(parts.records(), directory, parts.audit());
-    var externalAccounts = new ExternalAccounts(parts, directory, users, groups);
+            parts,
+            accountLookup,
+            new NamedPolicies(records, accountLookup, parts.audit(), policies));
+    this.root = new RootAccount(parts, accountLookup, users, accessKeys);
+    var groups = new Groups(parts.records(), accountLookup, parts.audit());
+    var externalAccounts = new ExternalAccounts(parts, accountLookup, users, groups);
     var redirectUris = new RedirectUris(parts.records(), publicUrl);
     var refreshTokens = new RefreshTokens(parts, externalAccounts, redirectUris);
     this.external =
         new ExternalSignIn(parts, settings, externalAccounts, refreshTokens, redirectUris);
     var departures =
-        new DepartureCheck(
-            parts, directory, settings, externalAccounts, refreshTokens, redirectUris);
+        new DepartedUserCheck(
+            parts, accountLookup, settings, externalAccounts, refreshTokens, redirectUris);
     this.signInAdmin =
-        new SignInAdmin(parts, directory, settings, credentials, groups, departures, redirectUris);
-    var signIn = new SignIn(parts, directory, credentials, users, rules, external);
+        new SignInAdmin(
+            parts, accountLookup, settings, credentials, groups, departures, redirectUris);
+    var signIn = new SignIn(parts, accountLookup, credentials, users, rules, external);
     credentials.addTo(handlers, exports);
-    withheld.addTo(handlers);
+    disabledCapabilities.addTo(handlers);
     accessKeys.addTo(handlers, exports, s3Endpoint);
     users.addTo(handlers, exports);
     signIn.addTo(handlers);
     groups.addTo(handlers, exports);
     external.addTo(handlers, signIn);
     signInAdmin.addTo(handlers);
-    new AccountLinks(parts, directory, users, settings).addTo(handlers);
-    new Profiles(parts.records(), directory, users).addTo(handlers);
-    new Invitations(parts, directory, users, publicUrl).addTo(handlers);
-    new SecondFactors(parts, directory, users, signIn).addTo(handlers);
+    new AccountLinks(parts, accountLookup, users, settings).addTo(handlers);
+    new Profiles(parts.records(), accountLookup, users).addTo(handlers);
+    new Invitations(parts, accountLookup, users, publicUrl).addTo(handlers);
+    new SecondFactors(parts, accountLookup, users, signIn).addTo(handlers);
     new LoginApprovals(parts, credentials, signIn).addTo(handlers);
     attached.addTo(handlers);
-    new MinioUsers(parts, directory, users, groups, accessKeys, policies, s3Endpoint)
+    new MinioUsers(parts, accountLookup, users, groups, accessKeys, policies, s3Endpoint)
         .addTo(handlers);
-    new FirstRun(parts, directory, users, signIn).addTo(handlers);
+    new SetupLink(parts, accountLookup, users, signIn).addTo(handlers);
   }
 
   public static List<Kind<?>> kinds() {
@@ -153,33 +156,35 @@ public final class Accounts {
         Invitations.KIND,
         LoginApprovals.KIND,
         StoredSettings.KIND,
-        DepartureCheck.KIND,
+        DepartedUserCheck.KIND,
         RefreshTokens.KIND,
         RedirectUris.KIND,
         StoredGroup.KIND,
         Credentials.KIND,
         StoredKey.LASTING,
         StoredKey.TEMPORARY,
-        EndedKeys.KIND,
-        Withheld.KIND,
+        RevokedKeys.KIND,
+        DisabledCapabilities.KIND,
         AttachedPolicies.KIND,
         NamedPolicies.KIND,
-        FirstRun.KIND);
+        SetupLink.KIND);
   }
 
   /// Implements [dev.millrace.client.Access#authenticate].
   public Caller authenticate(String token, String address) {
-    return byToken.get(new Shown(token, false, true), this::withToken).from(address);
+    return byToken.get(new SetupLinkState(token, false, true), this::withToken).from(address);
   }
 
   /// Implements [dev.millrace.client.Access#authenticateConfidential].
   public Caller authenticateConfidential(String token, String address) {
-    return byToken.get(new Shown(token, true, true), this::withToken).from(address);
+    return byToken.get(new SetupLinkState(token, true, true), this::withToken).from(address);
   }
 
   /// Implements [dev.millrace.client.Access#authenticateInBackground].
   public Caller authenticateInBackground(String token, String address, boolean confidential) {
-    return byToken.get(new Shown(token, confidential, false), this::withToken).from(address);
+    return byToken
+        .get(new SetupLinkState(token, confidential, false), this::withToken)
+        .from(address);
   }
 
   /// Returns the caller for a token from the OpenID provider, with the permissions that it has in
@@ -187,7 +192,7 @@ public final class Accounts {
   ///
   /// @throws MillraceException UNAUTHENTICATED
   public Caller withWebToken(String token, String address) {
-    return directory
+    return accountLookup
         .caller(external.byWebToken(token, address).id(), "")
         .orElseThrow(SignIn::refusal)
         .from(address);
@@ -199,12 +204,12 @@ public final class Accounts {
     return signInAdmin.start(node, file, duties);
   }
 
-  private Caller withToken(Shown shown) {
+  private Caller withToken(SetupLinkState linkState) {
     return credentials
-        .caller(shown.token, shown.used)
-        .map(caller -> outsideS3(caller, shown.confidential))
+        .caller(linkState.token, linkState.used)
+        .map(caller -> outsideS3(caller, linkState.confidential))
         .orElseThrow(() ->
-            credentials.isOfSuspended(shown.token)
+            credentials.isOfSuspended(linkState.token)
                 ? MillraceException.of(
                     ErrorCode.UNAUTHENTICATED,
                     "sign-in: your account is suspended and its session has expired, because the company sign-in has not confirmed you",
@@ -267,7 +272,7 @@ public final class Accounts {
   /// The policies of all accounts, groups and access keys, keyed by a human-readable description.
   public Map<String, List<String>> policies() {
     Map<String, List<String>> all = new TreeMap<>();
-    for (Account account : directory.accounts()) {
+    for (Account account : accountLookup.accounts()) {
       for (AttachedPolicies.Attached it : attached.of(account.id(), account.name()).policies()) {
         all.put("The policy '" + it.name() + "' of " + account.name(), List.of(it.json()));
       }
@@ -283,8 +288,8 @@ public final class Accounts {
     return all;
   }
 
-  public Withheld withheld() {
-    return withheld;
+  public DisabledCapabilities disabledCapabilities() {
+    return disabledCapabilities;
   }
 
   /// Returns an account as a caller with its current permissions, for work that the store does on
@@ -292,7 +297,7 @@ public final class Accounts {
   public Optional<Caller> caller(String id) {
     return id.equals(Caller.HOME.id())
         ? Optional.of(Caller.HOME)
-        : directory.caller(id, "").map(caller -> outsideS3(caller, true));
+        : accountLookup.caller(id, "").map(caller -> outsideS3(caller, true));
   }
 
   /// Returns an account as a caller, excluding what others have shared with it. Only these
@@ -302,18 +307,18 @@ public final class Accounts {
   public Optional<Caller> withoutShares(String id) {
     return id.equals(Caller.HOME.id())
         ? Optional.of(Caller.HOME)
-        : directory.withoutShares(id, "").map(caller -> outsideS3(caller, false));
+        : accountLookup.withoutShares(id, "").map(caller -> outsideS3(caller, false));
   }
 
   /// Finds a caller by sign-in name or e-mail address. Its permissions exclude what others have
   /// shared with it.
   public Optional<Caller> bySignInName(String typed) {
-    return directory.bySignInName(typed).flatMap(account -> withoutShares(account.id()));
+    return accountLookup.bySignInName(typed).flatMap(account -> withoutShares(account.id()));
   }
 
   /// The accounts that may sign in, by name.
   public List<LinkOperations.Colleague> colleagues() {
-    return directory.accounts().stream()
+    return accountLookup.accounts().stream()
         .filter(Account::active)
         .map(it -> new LinkOperations.Colleague(it.name(), it.fullName()))
         .toList();
@@ -322,7 +327,7 @@ public final class Accounts {
   /// Adds to each caller the grants that `grants` returns for its id. This is set after
   /// construction because shares depend on accounts.
   public void includeShares(Function<String, List<Grant>> grants) {
-    directory.includeShares(grants);
+    accountLookup.includeShares(grants);
   }
 
   /// Returns the caller of an access key with its current permissions, bypassing the cache.
@@ -336,7 +341,7 @@ public final class Accounts {
 
   /// Returns the caller's own account. Administrators may request any account.
   public AccountOperations.User user(Caller caller, Optional<String> name) {
-    return directory.view(directory.named(caller, name, "details").value());
+    return accountLookup.view(accountLookup.named(caller, name, "details").value());
   }
 
   /// The lifetime of the caller's session or personal token. Empty for the home's token.
@@ -346,7 +351,7 @@ public final class Accounts {
 
   /// Looks up an account's id by name, even if the account is disabled.
   public Optional<String> idOf(String name) {
-    return directory.find(name).map(Row::key);
+    return accountLookup.find(name).map(Row::key);
   }
 
   /// Gives the caller all permissions on a bucket that it has just created.

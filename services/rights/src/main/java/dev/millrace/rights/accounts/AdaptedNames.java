@@ -23,8 +23,9 @@ final class AdaptedNames {
     String stem = plain.substring(0, Math.min(plain.length(), STEM_CHARS)).replaceAll("^-|-$", "");
     String digest = Sha256.of(source.getBytes(UTF_8)).toString().substring(0, DIGEST_CHARS);
     return Stream.of(
-            Directory.isName(lower) ? lower : stem, stem.isEmpty() ? digest : stem + "-" + digest)
-        .filter(Directory::isName)
+            AccountLookup.isName(lower) ? lower : stem,
+            stem.isEmpty() ? digest : stem + "-" + digest)
+        .filter(AccountLookup::isName)
         .toList();
   }
 }

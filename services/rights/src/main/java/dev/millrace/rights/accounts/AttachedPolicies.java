@@ -50,15 +50,15 @@ public final class AttachedPolicies {
       new Kind<>("attached-policies", Stored.class, Kind.Access.ACCOUNTS);
 
   private final Records records;
-  private final Directory directory;
+  private final AccountLookup accountLookup;
   private final Audit audit;
   private final NamedPolicies named;
   private final ExpiringCache<String, OfAccount> cache;
 
-  AttachedPolicies(Accounts.Parts parts, Directory directory, NamedPolicies named) {
+  AttachedPolicies(Accounts.Parts parts, AccountLookup accountLookup, NamedPolicies named) {
     this.named = named;
     this.records = parts.records();
-    this.directory = directory;
+    this.accountLookup = accountLookup;
     this.audit = parts.audit();
     this.cache = new ExpiringCache<>(parts.clock());
   }
@@ -99,7 +99,7 @@ public final class AttachedPolicies {
     String user = source.orElse(name);
     List<Attached> all = new ArrayList<>();
     own.ifPresent(it -> all.addAll(attached(it, Optional.empty(), user)));
-    for (StoredGroup group : directory.groups()) {
+    for (StoredGroup group : accountLookup.groups()) {
       if (group.members().contains(id)) {
         records
             .get(KIND, keyOfGroup(group.name()))
@@ -119,8 +119,8 @@ public final class AttachedPolicies {
   private void detach(Caller caller, Detach request) {
     String key =
         request.group()
-            ? keyOfGroup(directory.group(request.name()).key())
-            : directory.account(request.name()).key();
+            ? keyOfGroup(accountLookup.group(request.name()).key())
+            : accountLookup.account(request.name()).key();
     Row<Stored> row =
         records
             .get(KIND, key)

@@ -66,7 +66,7 @@ final class Credentials {
   static final Kind<Stored> KIND = new Kind<>("credential", Stored.class, Kind.Access.GRANTS);
 
   private final Records records;
-  private final Directory directory;
+  private final AccountLookup accountLookup;
   private final KeyLimits limits;
   private final Audit audit;
   private final Clock clock;
@@ -75,14 +75,14 @@ final class Credentials {
 
   Credentials(
       Records records,
-      Directory directory,
+      AccountLookup accountLookup,
       KeyLimits limits,
       Audit audit,
       Clock clock,
       SecureRandom random,
       SessionRules rules) {
     this.records = records;
-    this.directory = directory;
+    this.accountLookup = accountLookup;
     this.limits = limits;
     this.audit = audit;
     this.clock = clock;
@@ -111,7 +111,7 @@ final class Credentials {
         .filter(this::valid)
         .filter(row -> !row.value().session() || goesOn(row, used))
         .flatMap(row ->
-            directory
+            accountLookup
                 .caller(secret.substring(0, ID_CHARS), idOf(row.key()))
                 .map(it -> limits.apply(it, row.value().limit(), Optional.empty())));
   }
@@ -288,7 +288,7 @@ final class Credentials {
   }
 
   private Row<Account> named(Caller caller, Optional<String> user) {
-    return directory.named(caller, user, "tokens");
+    return accountLookup.named(caller, user, "tokens");
   }
 
   private Stored stored(

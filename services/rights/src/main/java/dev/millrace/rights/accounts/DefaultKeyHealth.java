@@ -2,7 +2,7 @@ package dev.millrace.rights.accounts;
 
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.records.Records;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.util.List;
 
 /// Warns in `health` if a MinIO default access key exists. The warning is only a reminder, because

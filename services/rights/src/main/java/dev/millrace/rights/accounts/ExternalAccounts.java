@@ -22,7 +22,8 @@ import java.util.function.BiFunction;
 
 /// Keeps accounts in sync with what an LDAP directory or OpenID provider reports about their users.
 /// It never enables an account, and never links an existing one. Thread-safe. See decision 105.
-record ExternalAccounts(Accounts.Parts parts, Directory directory, Users users, Groups groups) {
+record ExternalAccounts(
+    Accounts.Parts parts, AccountLookup accountLookup, Users users, Groups groups) {
   /// The author of these changes in the audit log.
   private static final Caller AUTHOR = SignIn.claimed("(directory)", "");
 
@@ -152,7 +153,7 @@ record ExternalAccounts(Accounts.Parts parts, Directory directory, Users users, 
   }
 
   private Optional<Row<Account>> find(ExternalPerson person, String subject) {
-    return directory.byAlias(ExternalLink.to(person.issuer(), subject, 0).alias());
+    return accountLookup.byAlias(ExternalLink.to(person.issuer(), subject, 0).alias());
   }
 
   private MillraceException refusal(
@@ -165,7 +166,7 @@ record ExternalAccounts(Accounts.Parts parts, Directory directory, Users users, 
   }
 
   private void createUnlessLinked(ExternalPerson person, ExternalLink link) {
-    for (int number = 1; directory.byAlias(link.alias()).isEmpty(); number++) {
+    for (int number = 1; accountLookup.byAlias(link.alias()).isEmpty(); number++) {
       // A restored snapshot's settings may admit a group that has since lost its access.
       if (StorePause.isOn(parts.catalog())) {
         throw new MillraceException(
@@ -176,7 +177,9 @@ record ExternalAccounts(Accounts.Parts parts, Directory directory, Users users, 
       Account account = users.blank(name).withExternal(Optional.of(link));
       Failures.tolerating(
           ErrorCode.RECORD_EXISTS,
-          () -> users.create(AUTHOR, account, List.of(Withheld.safeChoice(account.id()))));
+          () ->
+              users.create(
+                  AUTHOR, account, List.of(DisabledCapabilities.safeChoice(account.id()))));
     }
   }
 
@@ -245,7 +248,7 @@ record ExternalAccounts(Accounts.Parts parts, Directory directory, Users users, 
   private Optional<Account> change(
       ExternalLink link, BiFunction<Account, ExternalLink, Account> change) {
     return Records.retrying(() ->
-        directory
+        accountLookup
             .byAlias(link.alias())
             .map(row -> {
               ExternalLink before = row.value().external().orElseThrow();

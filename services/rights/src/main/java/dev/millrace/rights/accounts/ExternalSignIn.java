@@ -98,7 +98,7 @@ final class ExternalSignIn {
     StoredSettings.Loaded loaded = settings.load();
     String name = Profiles.folded(typed);
     Optional<ExternalPerson> person =
-        ask(() -> {
+        callProvider(() -> {
           try (var ldap = new LdapDirectory(loaded.ldap(), parts.clock())) {
             Supplier<Optional<LdapDirectory.Found>> ofAccount =
                 () ->
@@ -178,12 +178,12 @@ final class ExternalSignIn {
           ErrorCode.UNAUTHENTICATED,
           "sign-in: OpenID Connect is not set up here: use a name and a password");
     }
-    return ask(() -> call.apply(loaded.provider()));
+    return callProvider(() -> call.apply(loaded.provider()));
   }
 
   /// Calls the directory or provider, subject to the concurrency limit. Configuration errors reveal
   /// servers and settings, so they are logged instead of being shown to the caller.
-  private <R> R ask(Supplier<R> call) {
+  private <R> R callProvider(Supplier<R> call) {
     if (!calls.tryAcquire()) {
       throw new MillraceException(
           ErrorCode.TOO_MANY_REQUESTS, "sign-in: too many at once: try again in a moment");

@@ -16,7 +16,7 @@ import dev.millrace.net.Catalog;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.records.move.Move;
 import dev.millrace.records.move.MoveParticipant;
@@ -40,22 +40,22 @@ import java.util.stream.Collectors;
 public final class GrantMoves implements MoveParticipant {
   private final Accounts accounts;
   private final Records records;
-  private final Directory directory;
-  private final Versions versions;
+  private final AccountLookup accountLookup;
+  private final UncheckedVersionLookup versions;
   private final Audit audit;
 
   public GrantMoves(Catalog catalog, Accounts accounts, Audit audit) {
     this.accounts = accounts;
     this.records = new Records(catalog);
-    this.directory = new Directory(records, catalog);
-    this.versions = new Versions(catalog);
+    this.accountLookup = new AccountLookup(records, catalog);
+    this.versions = new UncheckedVersionLookup(catalog);
     this.audit = audit;
   }
 
   @Override
   public List<Effect> plan(Move move) {
     List<Effect> effects = new ArrayList<>();
-    List<Account> all = directory.accounts();
+    List<Account> all = accountLookup.accounts();
     for (Account account : all) {
       effects.addAll(plan(move, account.name(), account.grants()));
       accounts
@@ -63,7 +63,7 @@ public final class GrantMoves implements MoveParticipant {
           .filter(person -> !person.administrator())
           .ifPresent(person -> effects.addAll(changesOfAccess(move, person)));
     }
-    directory
+    accountLookup
         .groups()
         .forEach(group -> effects.addAll(plan(move, "the group " + group.name(), group.grants())));
     Map<String, String> names = all.stream().collect(Collectors.toMap(Account::id, Account::name));
@@ -89,7 +89,7 @@ public final class GrantMoves implements MoveParticipant {
           "The permission for %s to %s in %s"
               .formatted(holder, words(grant.rights()), Text.printable(grant.place()));
       effects.add(
-          obstacle(move, grant)
+          blockingReason(move, grant)
               .map(why ->
                   new Effect(
                       Effect.RIGHT,
@@ -103,12 +103,12 @@ public final class GrantMoves implements MoveParticipant {
   }
 
   private List<StoredGrant> affected(Move move, List<StoredGrant> grants) {
-    return directory.inForce(
+    return accountLookup.inForce(
         grants.stream().filter(it -> move.target(scope(it.grant())).isPresent()).toList());
   }
 
   /// Returns the reason why a grant inside a source folder can't move with it, or empty if it can.
-  private Optional<String> obstacle(Move move, Grant grant) {
+  private Optional<String> blockingReason(Move move, Grant grant) {
     KeyScope to = move.target(scope(grant)).orElseThrow();
     if (move.leaveRights()) {
       return Optional.of("you chose to leave it");
@@ -221,7 +221,7 @@ public final class GrantMoves implements MoveParticipant {
         List<StoredGrant> next = new ArrayList<>(grants.apply(row.value()));
         List<StoredGrant> following =
             affected(move, next).stream()
-                .filter(it -> obstacle(move, it.grant()).isEmpty())
+                .filter(it -> blockingReason(move, it.grant()).isEmpty())
                 .toList();
         next.removeAll(following);
         List<RecordChange> changes = new ArrayList<>();
@@ -230,7 +230,7 @@ public final class GrantMoves implements MoveParticipant {
           KeyScope to = move.target(from).orElseThrow();
           var rights =
               new Rights(name.apply(row.value()), to.bucket(), to.path(), stored.grant().rights());
-          next = StoredGrant.add(next, directory.bucketId(to.bucket()), rights);
+          next = StoredGrant.add(next, accountLookup.bucketId(to.bucket()), rights);
           changes.add(
               audit.entry(
                   move.caller(), "move-right", StoredGrant.describe(rights) + " from " + from));

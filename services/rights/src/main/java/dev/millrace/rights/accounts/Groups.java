@@ -26,12 +26,12 @@ final class Groups {
   private static final int MAX_MEMBERS = 10_000;
 
   private final Records records;
-  private final Directory directory;
+  private final AccountLookup accountLookup;
   private final Audit audit;
 
-  Groups(Records records, Directory directory, Audit audit) {
+  Groups(Records records, AccountLookup accountLookup, Audit audit) {
     this.records = records;
-    this.directory = directory;
+    this.accountLookup = accountLookup;
     this.audit = audit;
   }
 
@@ -52,27 +52,27 @@ final class Groups {
         "groups",
         StoredGroup.KIND,
         Group.class,
-        row -> List.of(directory.view(row.value(), directory.accounts())));
+        row -> List.of(accountLookup.view(row.value(), accountLookup.accounts())));
   }
 
   private AccountOperations.Groups list() {
-    List<Account> accounts = directory.accounts();
+    List<Account> accounts = accountLookup.accounts();
     return new AccountOperations.Groups(
-        directory.groups().stream().map(it -> directory.view(it, accounts)).toList());
+        accountLookup.groups().stream().map(it -> accountLookup.view(it, accounts)).toList());
   }
 
   private Group add(Caller caller, String name) {
-    var group = new StoredGroup(Directory.checkedName("group", name), List.of(), List.of());
+    var group = new StoredGroup(AccountLookup.checkedName("group", name), List.of(), List.of());
     return Records.retrying(() -> {
       records.change(creating(group), audit.entry(caller, "add-group", name));
-      return directory.view(group, List.of());
+      return accountLookup.view(group, List.of());
     });
   }
 
   /// The change that stores a new group.
   RecordChange creating(StoredGroup group) {
     String name = group.name();
-    List<StoredGroup> groups = directory.groups();
+    List<StoredGroup> groups = accountLookup.groups();
     if (groups.stream().anyMatch(other -> other.name().equals(name))) {
       throw new MillraceException(
           ErrorCode.RECORD_EXISTS, "group '" + name + "': it already exists: choose another name");
@@ -86,13 +86,13 @@ final class Groups {
 
   private void remove(Caller caller, String name) {
     records.change(
-        StoredGroup.KIND.delete(directory.group(name).key()),
+        StoredGroup.KIND.delete(accountLookup.group(name).key()),
         AttachedPolicies.KIND.delete(AttachedPolicies.keyOfGroup(name)),
         audit.entry(caller, "remove-group", name));
   }
 
   private Group setMember(Caller caller, Membership request, boolean member) {
-    String id = directory.account(request.user()).key();
+    String id = accountLookup.account(request.user()).key();
     return update(
         caller,
         request.name(),
@@ -124,7 +124,7 @@ final class Groups {
   private StoredGroup withMember(StoredGroup group, String id, boolean member) {
     Set<String> present = Set.copyOf(group.members());
     List<String> members =
-        Stream.concat(directory.accounts().stream().map(Account::id), Stream.of(id))
+        Stream.concat(accountLookup.accounts().stream().map(Account::id), Stream.of(id))
             .distinct()
             .filter(other -> other.equals(id) ? member : present.contains(other))
             .toList();
@@ -138,14 +138,14 @@ final class Groups {
   }
 
   private Group setRights(Caller caller, Rights request, boolean granted) {
-    long bucketId = directory.bucketId(request.bucket());
+    long bucketId = accountLookup.bucketId(request.bucket());
     return update(
         caller,
         request.name(),
         granted ? "grant-group" : "revoke-group",
         StoredGrant.describe(request),
         group -> {
-          List<StoredGrant> grants = directory.inForce(group.grants());
+          List<StoredGrant> grants = accountLookup.inForce(group.grants());
           return new StoredGroup(
               group.name(),
               group.members(),
@@ -162,10 +162,10 @@ final class Groups {
       String subject,
       UnaryOperator<StoredGroup> change) {
     return Records.retrying(() -> {
-      Row<StoredGroup> row = directory.group(name);
+      Row<StoredGroup> row = accountLookup.group(name);
       StoredGroup next = change.apply(row.value());
       records.change(StoredGroup.KIND.replace(row, next), audit.entry(caller, action, subject));
-      return directory.view(next, directory.accounts());
+      return accountLookup.view(next, accountLookup.accounts());
     });
   }
 }

@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 ///
 /// @param publicUrl this gateway's URL, without a trailing `/`
 record Invitations(
-    Accounts.Parts parts, Directory directory, Users users, Supplier<String> publicUrl) {
+    Accounts.Parts parts, AccountLookup accountLookup, Users users, Supplier<String> publicUrl) {
   private static final Duration LIFETIME = Duration.ofDays(7);
   private static final int SECRET_BYTES = 24;
   private static final Pattern CODE = Pattern.compile("([0-9a-f]{16})[0-9a-f]{48}");
@@ -48,7 +48,7 @@ record Invitations(
   }
 
   private InvitationLink invite(Caller caller, String name) {
-    Row<Account> row = directory.account(name);
+    Row<Account> row = accountLookup.account(name);
     if (!Users.requireLocal(row.value()).enabled()) {
       throw MillraceException.invalid("account '" + name + "': it is disabled: enable it first");
     }

@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
 /// wasn't imported, because the imported keys would gain its permissions. Thread-safe.
 record MinioUsers(
     Accounts.Parts parts,
-    Directory directory,
+    AccountLookup accountLookup,
     Users users,
     Groups groups,
     AccessKeys keys,
@@ -152,12 +152,12 @@ record MinioUsers(
   }
 
   private Account blank(String source) {
-    return users.blank(freeName(source, it -> directory.find(it).isEmpty()));
+    return users.blank(freeName(source, it -> accountLookup.find(it).isEmpty()));
   }
 
   private IssuedAccessKey addKey(Caller caller, ChosenKey request) {
     CreateKey asked = request.key();
-    Row<Account> parent = directory.named(caller, asked.user(), "access keys");
+    Row<Account> parent = accountLookup.named(caller, asked.user(), "access keys");
     String user = sourceName(parent.key()).orElse(parent.value().name());
     asked.policy().ifPresent(rules::checkOfAccount);
     Optional<String> policy =
@@ -177,10 +177,10 @@ record MinioUsers(
   private MinioNames names() {
     Map<String, String> ofUsers = new TreeMap<>();
     Map<String, String> ofGroups = new TreeMap<>();
-    directory
+    accountLookup
         .accounts()
         .forEach(it -> sourceName(it.id()).ifPresent(source -> ofUsers.put(source, it.name())));
-    directory
+    accountLookup
         .groups()
         .forEach(it ->
             sourceName(AttachedPolicies.keyOfGroup(it.name()))
@@ -192,7 +192,7 @@ record MinioUsers(
   /// import, because that group's policies may deny something.
   private List<RecordChange> memberships(Account account, List<String> sourceNames) {
     List<String> before =
-        directory.view(account).groups().stream()
+        accountLookup.view(account).groups().stream()
             .filter(name -> sourceName(AttachedPolicies.keyOfGroup(name)).isPresent())
             .toList();
     List<String> after =
@@ -206,7 +206,7 @@ record MinioUsers(
     Optional<Long> lifetimeMillis =
         key.expiresMillis().map(end -> end - parts.clock().currentMillis());
     if (!key.enabled() || lifetimeMillis.orElse(1L) <= 0) {
-      keys.lasting(key.accessKey())
+      keys.findPermanentKey(key.accessKey())
           .filter(MinioUsers::isImported)
           .ifPresent(row -> parts.records().change(keys.revoking(caller, row)));
       return new Imported(
@@ -268,7 +268,7 @@ record MinioUsers(
 
   private Optional<Row<Account>> importedAccount(String source) {
     return AdaptedNames.of(source).stream()
-        .flatMap(name -> directory.find(name).stream())
+        .flatMap(name -> accountLookup.find(name).stream())
         .filter(row -> sourceName(row.key()).equals(Optional.of(source)))
         .findFirst();
   }

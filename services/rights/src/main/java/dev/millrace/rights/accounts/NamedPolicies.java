@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Manages the named policies that can be attached to accounts and groups. Thread-safe.
-record NamedPolicies(Records records, Directory directory, Audit audit, PolicyRules rules) {
+record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, PolicyRules rules) {
   /// A policy, keyed by its name.
   ///
   /// @param document the original text
@@ -101,8 +101,8 @@ record NamedPolicies(Records records, Directory directory, Audit audit, PolicyRu
         byNameAndText.put(
             name, new LinkedHashMap<>(Map.of(it.translated, unheld(name, it.document)))));
     Map<String, String> holders = new LinkedHashMap<>();
-    directory.accounts().forEach(it -> holders.put(it.id(), it.name()));
-    directory
+    accountLookup.accounts().forEach(it -> holders.put(it.id(), it.name()));
+    accountLookup
         .groups()
         .forEach(it -> holders.put(AttachedPolicies.keyOfGroup(it.name()), it.name()));
     for (Row<Stored> row : records.all(AttachedPolicies.KIND, "")) {
@@ -238,7 +238,7 @@ record NamedPolicies(Records records, Directory directory, Audit audit, PolicyRu
               });
       String key =
           request.group()
-              ? AttachedPolicies.keyOfGroup(directory.group(request.name()).key())
+              ? AttachedPolicies.keyOfGroup(accountLookup.group(request.name()).key())
               : user(request.name());
       changes.add(
           records
@@ -268,7 +268,7 @@ record NamedPolicies(Records records, Directory directory, Audit audit, PolicyRu
   }
 
   private String user(String name) {
-    Row<Account> account = directory.account(name);
+    Row<Account> account = accountLookup.account(name);
     if (account.value().role() == Role.ADMINISTRATOR) {
       throw MillraceException.invalid(
           "account '"

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The full names and e-mail addresses of accounts.
-record Profiles(Records records, Directory directory, Users users) {
+record Profiles(Records records, AccountLookup accountLookup, Users users) {
   private static final int TEXT_CHARS = 254;
 
   /// Control characters, and characters that change the text direction.
@@ -25,17 +25,17 @@ record Profiles(Records records, Directory directory, Users users) {
     handlers.add(
         SignInOperations.GET_PROFILE,
         (caller, request) ->
-            directory.view(directory.named(caller, request.user(), "details").value()));
+            accountLookup.view(accountLookup.named(caller, request.user(), "details").value()));
     handlers.add(SignInOperations.SET_PROFILE, this::set);
   }
 
   private User set(Caller caller, SetProfile request) {
-    String name = directory.named(caller, request.user(), "details").value().name();
+    String name = accountLookup.named(caller, request.user(), "details").value().name();
     if (request.email().isPresent()) {
       Permission.ADMINISTRATOR.check(caller, "e-mail address");
     }
     records.requireFormat(FeatureFormat.INDEXES);
-    return directory.view(
+    return accountLookup.view(
         users.update(
             caller,
             name,

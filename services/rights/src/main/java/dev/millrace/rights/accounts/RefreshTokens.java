@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.records.EncryptedSecret;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.SealedSecret;
 import dev.millrace.signin.OpenIdProvider;
 import dev.millrace.signin.SignInKey;
 import dev.millrace.wire.FeatureFormat;
@@ -32,7 +32,7 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
   ///
   /// @param client the issuer and the client id that the token was issued to
   /// @param usedMillis when it was last claimed, or 0 if a refresh is due
-  record Stored(String client, SealedSecret token, long usedMillis) {}
+  record Stored(String client, EncryptedSecret token, long usedMillis) {}
 
   static final Kind<Stored> KIND =
       new Kind<>("refresh-token", Stored.class, Kind.Access.GRANTS).since(FeatureFormat.MOVES);
@@ -44,7 +44,7 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
 
   void keep(StoredSettings.Loaded loaded, Account account, String token) {
     if (wanted(loaded)) {
-      parts.records().change(KIND.put(account.id(), sealed(clientOf(loaded), token, 0)));
+      parts.records().change(KIND.put(account.id(), encrypted(clientOf(loaded), token, 0)));
     }
   }
 
@@ -107,7 +107,7 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
         loaded
             .provider()
             .refresh(
-                new String(claimed.token().open(parts.keys()), UTF_8),
+                new String(claimed.token().decrypt(parts.keys()), UTF_8),
                 redirectUris.get(),
                 next ->
                     unchanged(account, claimed)
@@ -117,7 +117,7 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
                                 .change(
                                     KIND.replace(
                                         row,
-                                        sealed(claimed.client(), next, claimed.usedMillis())))));
+                                        encrypted(claimed.client(), next, claimed.usedMillis())))));
     if (refreshResult.refused() && unchanged(account, claimed).isPresent()) {
       accounts.refuse(link);
     }
@@ -135,8 +135,8 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
         .filter(row -> row.value().token().equals(claimed.token()));
   }
 
-  private Stored sealed(String client, String token, long usedMillis) {
-    return new Stored(client, SealedSecret.of(token.getBytes(UTF_8), parts.keys()), usedMillis);
+  private Stored encrypted(String client, String token, long usedMillis) {
+    return new Stored(client, EncryptedSecret.of(token.getBytes(UTF_8), parts.keys()), usedMillis);
   }
 
   private static String clientOf(StoredSettings.Loaded loaded) {

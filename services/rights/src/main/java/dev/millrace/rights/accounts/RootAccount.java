@@ -19,18 +19,19 @@ import java.util.stream.Stream;
 /// Manages the administrator whose access key is passed to a node at startup. A store has only one
 /// root key, so changing the variable revokes the previous key, its service accounts, and the
 /// password that was set with it. Thread-safe. See decision 170.
-record RootAccount(Accounts.Parts parts, Directory directory, Users users, AccessKeys keys) {
+record RootAccount(
+    Accounts.Parts parts, AccountLookup accountLookup, Users users, AccessKeys keys) {
   private static final String LABEL = "MILLRACE_ROOT_USER";
 
   /// Implements [Accounts#setRoot].
   User set(String id, String secret, boolean signsIn) {
     parts.records().requireFormat(FeatureFormat.INDEXES);
-    return directory.view(Records.retrying(() -> apply(id, secret, signsIn)));
+    return accountLookup.view(Records.retrying(() -> apply(id, secret, signsIn)));
   }
 
   private Account apply(String id, String secret, boolean signsIn) {
     String name = AdaptedNames.of(id).getFirst();
-    Optional<Row<Account>> row = keys.administratorWith(id).or(() -> directory.find(name));
+    Optional<Row<Account>> row = keys.administratorWith(id).or(() -> accountLookup.find(name));
     Account account =
         row.map(Row::value).orElseGet(() -> users.blank(name).with(Role.ADMINISTRATOR, true, true));
     if (account.role() != Role.ADMINISTRATOR) {
@@ -73,7 +74,7 @@ record RootAccount(Accounts.Parts parts, Directory directory, Users users, Acces
       // re-enabled.
       changes.addAll(users.replacing(Caller.HOME, row.get(), account));
     }
-    changes.add(FirstRun.close());
+    changes.add(SetupLink.close());
     parts.records().change(changes);
     return account;
   }

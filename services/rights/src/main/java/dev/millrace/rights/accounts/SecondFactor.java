@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Sha256;
-import dev.millrace.records.SealedSecret;
+import dev.millrace.records.EncryptedSecret;
 import dev.millrace.signin.Totp;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -20,7 +20,7 @@ import java.util.OptionalLong;
 /// @param recoveryHashes the SHA-256 of each unused recovery code
 /// @param failures the number of wrong codes since the last correct one
 record SecondFactor(
-    SealedSecret secret,
+    EncryptedSecret secret,
     boolean confirmed,
     List<String> recoveryHashes,
     long usedStep,
@@ -32,7 +32,7 @@ record SecondFactor(
   /// The longest wait is 64 minutes.
   private static final int MAX_DOUBLINGS = 7;
 
-  static SecondFactor unconfirmed(SealedSecret secret) {
+  static SecondFactor unconfirmed(EncryptedSecret secret) {
     return new SecondFactor(secret, false, List.of(), 0, 0, 0);
   }
 
@@ -58,7 +58,7 @@ record SecondFactor(
                 + " s");
       }
     }
-    OptionalLong step = Totp.verify(secret.open(keys), plain(code), nowMillis, usedStep);
+    OptionalLong step = Totp.verify(secret.decrypt(keys), plain(code), nowMillis, usedStep);
     List<String> left = new ArrayList<>(recoveryHashes);
     return step.isPresent() || left.remove(hash(code))
         ? new SecondFactor(secret, confirmed, left, step.orElse(usedStep), 0, 0)

@@ -8,8 +8,8 @@ import dev.millrace.client.operation.SignInOperations;
 import dev.millrace.client.operation.SignInOperations.BeginSecondFactor;
 import dev.millrace.client.operation.SignInOperations.SecondFactorConfirmed;
 import dev.millrace.client.operation.SignInOperations.SecondFactorSecret;
+import dev.millrace.records.EncryptedSecret;
 import dev.millrace.records.Handlers;
-import dev.millrace.records.SealedSecret;
 import dev.millrace.signin.Totp;
 import dev.millrace.wire.FeatureFormat;
 import java.util.List;
@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 /// The operations that enable and disable the second factor of a local or directory account.
 /// Enabling it requires the password rather than a session, because an account that must have a
 /// second factor can't get a session until it has one.
-record SecondFactors(Accounts.Parts parts, Directory directory, Users users, SignIn signIn) {
+record SecondFactors(
+    Accounts.Parts parts, AccountLookup accountLookup, Users users, SignIn signIn) {
   private static final int RECOVERY_CODES = 10;
   private static final int RECOVERY_CODE_BYTES = 10;
 
@@ -35,14 +36,14 @@ record SecondFactors(Accounts.Parts parts, Directory directory, Users users, Sig
         });
     handlers.add(
         SignInOperations.RESET_SECOND_FACTOR,
-        (caller, request) -> directory.view(remove(caller, request.name())));
+        (caller, request) -> accountLookup.view(remove(caller, request.name())));
   }
 
   private SecondFactorSecret begin(Caller caller, BeginSecondFactor request) {
     Account account = withoutFactor(request.name(), request.password(), caller);
     parts.records().requireFormat(FeatureFormat.INDEXES);
     byte[] secret = parts.randomBytes(Totp.SECRET_BYTES);
-    var factor = SecondFactor.unconfirmed(SealedSecret.of(secret, parts.keys()));
+    var factor = SecondFactor.unconfirmed(EncryptedSecret.of(secret, parts.keys()));
     var _ = change(account, caller, "begin-second-factor", factor);
     return new SecondFactorSecret(Totp.base32(secret), Totp.uri(account.name(), secret));
   }

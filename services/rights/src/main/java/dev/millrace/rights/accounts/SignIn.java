@@ -19,7 +19,7 @@ import java.util.Optional;
 /// The operations that check a password and a second factor, and begin sessions.
 final class SignIn {
   private final Accounts.Parts parts;
-  private final Directory directory;
+  private final AccountLookup accountLookup;
   private final Credentials credentials;
   private final Users users;
   private final SessionRules rules;
@@ -27,13 +27,13 @@ final class SignIn {
 
   SignIn(
       Accounts.Parts parts,
-      Directory directory,
+      AccountLookup accountLookup,
       Credentials credentials,
       Users users,
       SessionRules rules,
       ExternalSignIn external) {
     this.parts = parts;
-    this.directory = directory;
+    this.accountLookup = accountLookup;
     this.credentials = credentials;
     this.users = users;
     this.rules = rules;
@@ -73,7 +73,7 @@ final class SignIn {
 
   /// Verifies a name and password, locally or against the directory, and returns the account.
   Optional<Account> verified(String typed, String password, String address) {
-    Optional<Account> known = directory.bySignInName(typed);
+    Optional<Account> known = accountLookup.bySignInName(typed);
     // The password of a local account never goes to the directory, and does not depend on it.
     return known.flatMap(Account::passwordHash).isEmpty() && external.hasDirectory()
         ? external.byPassword(typed, known, password, address)
@@ -130,7 +130,7 @@ final class SignIn {
   }
 
   private void changePassword(Caller caller, ChangePassword request) {
-    directory.find(caller.name()).map(Row::value).ifPresent(Users::requireLocal);
+    accountLookup.find(caller.name()).map(Row::value).ifPresent(Users::requireLocal);
     Account account = own(caller, request.password());
     Optional<String> hash = Optional.of(parts.passwords().hashOfAccount(request.newPassword()));
     var _ =
@@ -160,7 +160,7 @@ final class SignIn {
   /// Returns the local account if it is enabled and has this password. An unknown name takes just
   /// as long.
   private Optional<Account> local(String typed, String password, String address) {
-    Optional<Account> known = directory.bySignInName(typed);
+    Optional<Account> known = accountLookup.bySignInName(typed);
     Optional<String> hash = known.filter(Account::enabled).flatMap(Account::passwordHash);
     String counted = known.map(Account::name).orElse(Profiles.folded(typed));
     if (parts

@@ -24,11 +24,11 @@ import org.slf4j.LoggerFactory;
 /// a gateway.
 record SignInAdmin(
     Accounts.Parts parts,
-    Directory directory,
+    AccountLookup accountLookup,
     StoredSettings settings,
     Credentials credentials,
     Groups groups,
-    DepartureCheck departures,
+    DepartedUserCheck departures,
     RedirectUris redirectUris) {
   private static final Logger LOG = LoggerFactory.getLogger(SignInAdmin.class);
 
@@ -46,7 +46,7 @@ record SignInAdmin(
         (_, request) ->
             new SignInProbe(
                     StoredSettings.changed(settings.get(), request.values()),
-                    directory.accounts(),
+                    accountLookup.accounts(),
                     parts.clock())
                 .run(request.user(), request.redirectUri().orElseGet(redirectUris::get)));
     handlers.add(
@@ -92,11 +92,11 @@ record SignInAdmin(
 
   private SignInState state() {
     StoredSettings.Loaded loaded = settings.load();
-    Optional<DepartureCheck.Outcome> last = DepartureCheck.last(parts.records());
+    Optional<DepartedUserCheck.Outcome> last = DepartedUserCheck.last(parts.records());
     return new SignInState(
         Stream.of(SignInKey.values()).map(key -> view(key, loaded)).toList(),
-        last.map(DepartureCheck.Outcome::checkedMillis),
-        last.map(DepartureCheck.Outcome::problems).orElse(List.of()));
+        last.map(DepartedUserCheck.Outcome::checkedMillis),
+        last.map(DepartedUserCheck.Outcome::problems).orElse(List.of()));
   }
 
   private static SignInSetting view(SignInKey key, StoredSettings.Loaded loaded) {

@@ -8,11 +8,11 @@ import dev.millrace.client.access.KeyLimit;
 import dev.millrace.client.operation.AccessKeyOperations.CreateKey;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.WrappedKey;
+import dev.millrace.records.EncryptedSecret;
 import dev.millrace.records.Kind;
-import dev.millrace.records.SealedSecret;
 import dev.millrace.wire.FeatureFormat;
-import dev.millrace.wire.seal.DataKey;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.DataKey;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.util.HexFormat;
 import java.util.Optional;
 
@@ -33,7 +33,7 @@ record StoredKey(
     Optional<Long> expiresMillis,
     Optional<KeyLimit> limit,
     Optional<String> policy,
-    Optional<SealedSecret> chosen,
+    Optional<EncryptedSecret> chosen,
     Optional<Parent> parent) {
   static final Kind<StoredKey> LASTING =
       new Kind<>("access-key", StoredKey.class, Kind.Access.GRANTS);
@@ -67,13 +67,13 @@ record StoredKey(
         terms.lifeMillis().map(life -> now + life),
         terms.limit(),
         terms.policy(),
-        secret.map(it -> SealedSecret.of(it.getBytes(UTF_8), parts.keys())),
+        secret.map(it -> EncryptedSecret.of(it.getBytes(UTF_8), parts.keys())),
         parent);
   }
 
   String secret(MasterKeys keys) {
     return chosen
-        .map(it -> new String(it.open(keys), UTF_8))
+        .map(it -> new String(it.decrypt(keys), UTF_8))
         .orElseGet(
             () -> HexFormat.of().formatHex(dataKey(keys).reveal().toArray(), 0, SECRET_BYTES));
   }

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.access.Caller;
+import dev.millrace.records.EncryptedSecret;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.SealedSecret;
 import dev.millrace.signin.LdapConnector;
 import dev.millrace.signin.OpenIdProvider;
 import dev.millrace.signin.SignInKey;
@@ -42,7 +42,9 @@ final class StoredSettings {
   ///
   /// @param nodes for each path that comes from a `millrace.toml`, the node that set it last
   record Stored(
-      Map<String, String> values, Map<String, SealedSecret> secrets, Map<String, String> nodes) {}
+      Map<String, String> values,
+      Map<String, EncryptedSecret> secrets,
+      Map<String, String> nodes) {}
 
   static final Kind<Stored> KIND =
       new Kind<>("sign-in", Stored.class, Kind.Access.ACCOUNTS).since(FeatureFormat.INDEXES);
@@ -77,7 +79,7 @@ final class StoredSettings {
       stored
           .secrets()
           .forEach(
-              (path, secret) -> values.put(path, new String(secret.open(parts.keys()), UTF_8)));
+              (path, secret) -> values.put(path, new String(secret.decrypt(parts.keys()), UTF_8)));
       SignInSettings settings = SignInSettings.DEFAULTS.with(values);
       known =
           new Loaded(
@@ -153,7 +155,9 @@ final class StoredSettings {
         .changed()
         .forEach((key, value) -> {
           if (key.secret()) {
-            stored.secrets().put(key.path(), SealedSecret.of(value.getBytes(UTF_8), parts.keys()));
+            stored
+                .secrets()
+                .put(key.path(), EncryptedSecret.of(value.getBytes(UTF_8), parts.keys()));
           } else {
             stored.values().put(key.path(), value);
           }

@@ -22,12 +22,12 @@ final class TemporaryKeys {
 
   private final Accounts.Parts parts;
   private final Records records;
-  private final Directory directory;
+  private final AccountLookup accountLookup;
 
-  TemporaryKeys(Accounts.Parts parts, Directory directory) {
+  TemporaryKeys(Accounts.Parts parts, AccountLookup accountLookup) {
     this.parts = parts;
     this.records = parts.records();
-    this.directory = directory;
+    this.accountLookup = accountLookup;
   }
 
   /// Creates a key for the caller's account.
@@ -35,7 +35,7 @@ final class TemporaryKeys {
   /// @param parent the access key that made the request, or empty for a web token
   S3Access.TemporaryKey issue(Caller caller, Optional<String> parent, S3Access.Session session) {
 
-    Account account = directory.named(caller, Optional.empty(), "access keys").value();
+    Account account = accountLookup.named(caller, Optional.empty(), "access keys").value();
     var terms =
         new CreateKey(
             Optional.empty(),

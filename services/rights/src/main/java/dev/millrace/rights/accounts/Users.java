@@ -32,13 +32,13 @@ import java.util.function.UnaryOperator;
 final class Users {
   private final Accounts.Parts parts;
   private final Records records;
-  private final Directory directory;
+  private final AccountLookup accountLookup;
   private final Credentials credentials;
 
-  Users(Accounts.Parts parts, Directory directory, Credentials credentials) {
+  Users(Accounts.Parts parts, AccountLookup accountLookup, Credentials credentials) {
     this.parts = parts;
     this.records = parts.records();
-    this.directory = directory;
+    this.accountLookup = accountLookup;
     this.credentials = credentials;
   }
 
@@ -46,20 +46,20 @@ final class Users {
     handlers.add(AccountOperations.LIST_USERS, (_, _) -> list());
     handlers.add(
         AccountOperations.ADD_USER,
-        (caller, request) -> directory.view(add(caller, request, List.of())));
+        (caller, request) -> accountLookup.view(add(caller, request, List.of())));
     handlers.add(AccountOperations.CHANGE_USER, this::change);
     handlers.add(AccountOperations.SET_PASSWORD, this::setPassword);
     handlers.addAction(
         AccountOperations.REMOVE_USER, (caller, request) -> remove(caller, request.name()));
     handlers.add(AccountOperations.GRANT, this::grant);
     handlers.add(AccountOperations.REVOKE, this::revoke);
-    exports.add("users", Account.KIND, User.class, row -> List.of(directory.view(row.value())));
+    exports.add("users", Account.KIND, User.class, row -> List.of(accountLookup.view(row.value())));
   }
 
   private AccountOperations.Users list() {
-    List<StoredGroup> groups = directory.groups();
+    List<StoredGroup> groups = accountLookup.groups();
     return new AccountOperations.Users(
-        directory.accounts().stream().map(it -> directory.view(it, groups)).toList());
+        accountLookup.accounts().stream().map(it -> accountLookup.view(it, groups)).toList());
   }
 
   /// Creates an account and a bucket with the same name. If that bucket already exists, it may
@@ -67,7 +67,7 @@ final class Users {
   ///
   /// @param with additional changes to commit together with the account
   Account add(Caller caller, AddUser request, List<RecordChange> with) {
-    String name = Directory.checkedName("account", request.name());
+    String name = AccountLookup.checkedName("account", request.name());
     Account account =
         Profiles.with(blank(name), request.fullName(), request.email())
             .with(request.role(), true, request.mayRunCommands())
@@ -91,12 +91,12 @@ final class Users {
     changes.addAll(creating(caller, account));
     changes.addAll(claimAlias(account));
     if (with.isEmpty() && account.role() == Role.ADMINISTRATOR) {
-      changes.add(FirstRun.close());
+      changes.add(SetupLink.close());
     }
     try {
       records.change(changes);
     } catch (MillraceException e) {
-      if (e.code() == ErrorCode.PRECONDITION_FAILED && directory.find(name).isPresent()) {
+      if (e.code() == ErrorCode.PRECONDITION_FAILED && accountLookup.find(name).isPresent()) {
         throw new MillraceException(
             ErrorCode.RECORD_EXISTS,
             "account '" + name + "': it already exists: choose another name",
@@ -142,7 +142,7 @@ final class Users {
         name,
         "grant",
         StoredGrant.describe(all),
-        it -> it.withGrants(StoredGrant.add(directory.inForce(it.grants()), bucket.id(), all)));
+        it -> it.withGrants(StoredGrant.add(accountLookup.inForce(it.grants()), bucket.id(), all)));
   }
 
   private User change(Caller caller, ChangeUser request) {
@@ -154,7 +154,7 @@ final class Users {
             + request.role().map(role -> " role=" + role.word()).orElse("")
             + request.enabled().map(flag -> " enabled=" + flag).orElse("")
             + request.mayRunCommands().map(flag -> " commands=" + flag).orElse("");
-    return directory.view(
+    return accountLookup.view(
         update(
             caller,
             request.name(),
@@ -169,7 +169,7 @@ final class Users {
 
   private User setPassword(Caller caller, SetPassword request) {
     Optional<String> hash = Optional.of(parts.passwords().hashOfAccount(request.password()));
-    return directory.view(
+    return accountLookup.view(
         update(
             caller,
             request.name(),
@@ -179,38 +179,39 @@ final class Users {
   }
 
   private User grant(Caller caller, Rights request) {
-    long bucketId = directory.bucketId(request.bucket());
-    return directory.view(
+    long bucketId = accountLookup.bucketId(request.bucket());
+    return accountLookup.view(
         update(
             caller,
             request.name(),
             "grant",
             StoredGrant.describe(request),
             it ->
-                it.withGrants(StoredGrant.add(directory.inForce(it.grants()), bucketId, request))));
+                it.withGrants(
+                    StoredGrant.add(accountLookup.inForce(it.grants()), bucketId, request))));
   }
 
   private User revoke(Caller caller, Rights request) {
-    var _ = directory.bucketId(request.bucket());
-    return directory.view(
+    var _ = accountLookup.bucketId(request.bucket());
+    return accountLookup.view(
         update(
             caller,
             request.name(),
             "revoke",
             StoredGrant.describe(request),
-            it -> it.withGrants(StoredGrant.remove(directory.inForce(it.grants()), request))));
+            it -> it.withGrants(StoredGrant.remove(accountLookup.inForce(it.grants()), request))));
   }
 
   /// Changes an account, with the consequences of [#replacing].
   Account update(
       Caller caller, String name, String action, String subject, UnaryOperator<Account> change) {
     return Records.retrying(() -> {
-      Row<Account> row = directory.account(name);
+      Row<Account> row = accountLookup.account(name);
       Account next = change.apply(row.value());
       List<RecordChange> changes = new ArrayList<>(replacing(caller, row, next));
       changes.add(parts.audit().entry(caller, action, subject));
       if (next.role() == Role.ADMINISTRATOR) {
-        changes.add(FirstRun.close());
+        changes.add(SetupLink.close());
       }
       records.change(changes);
       return next;
@@ -237,7 +238,7 @@ final class Users {
   private List<RecordChange> claimAlias(Account account) {
     account
         .alias()
-        .flatMap(directory::byAlias)
+        .flatMap(accountLookup::byAlias)
         .filter(other -> !other.key().equals(account.id()))
         .ifPresent(other -> {
           throw new MillraceException(
@@ -268,10 +269,10 @@ final class Users {
   private void remove(Caller caller, String name) {
     refuseOwn(caller, name);
     Records.retry(() -> {
-      Row<Account> row = directory.account(name);
+      Row<Account> row = accountLookup.account(name);
       List<RecordChange> changes = new ArrayList<>(credentials.endAll(row.value()));
       changes.addAll(AccessKeys.endAll(records, row.value()));
-      changes.add(Withheld.KIND.delete(row.key()));
+      changes.add(DisabledCapabilities.KIND.delete(row.key()));
       changes.add(AttachedPolicies.KIND.delete(row.key()));
       changes.addAll(QuotaRecords.forget(row.key()));
       changes.add(Account.KIND.delete(row));

@@ -29,12 +29,12 @@ import java.util.function.Function;
 final class AuditedFiles implements Files {
   private final Files files;
   private final AuditTrail trail;
-  private final AuditFacts facts;
+  private final AuditDetailsLookup detailsLookup;
 
-  AuditedFiles(Files files, AuditTrail trail, AuditFacts facts) {
+  AuditedFiles(Files files, AuditTrail trail, AuditDetailsLookup detailsLookup) {
     this.files = files;
     this.trail = trail;
-    this.facts = facts;
+    this.detailsLookup = detailsLookup;
   }
 
   @Override
@@ -57,7 +57,7 @@ final class AuditedFiles implements Files {
 
   @Override
   public ObjectStore objects() {
-    return new AuditedObjects(files.objects(), trail, facts);
+    return new AuditedObjects(files.objects(), trail, detailsLookup);
   }
 
   @Override
@@ -122,7 +122,7 @@ final class AuditedFiles implements Files {
 
   @Override
   public void destroy(ObjectRef ref) {
-    boolean restores = facts.hidesFile(ref);
+    boolean restores = detailsLookup.hidesFile(ref);
     trail.origin().run(() -> files.destroy(ref));
     trail.worked(restores ? "restore" : "destroy", ref);
   }

@@ -28,7 +28,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /// Writes the calls of the S3 endpoint into the audit log. Thread-safe.
-record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditFacts facts)
+record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup detailsLookup)
     implements ObjectStore {
   @Override
   public Bucket createBucket(BucketName name, BucketSettings settings) {
@@ -94,7 +94,7 @@ record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditFacts facts)
 
   @Override
   public Deleted delete(ObjectRef ref, ObjectCondition condition, boolean bypassGovernance) {
-    boolean restores = facts.hidesFile(ref);
+    boolean restores = detailsLookup.hidesFile(ref);
     Deleted deleted = trail.origin().call(() -> objects.delete(ref, condition, bypassGovernance));
     switch (deleted.what()) {
       case NOTHING -> {}

@@ -16,7 +16,7 @@ import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.records.DeltaLogReader;
 import dev.millrace.records.DeltaTables;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Gatherers;
@@ -30,7 +30,8 @@ import java.util.stream.Stream;
 /// and then reject the query.
 ///
 /// @param files unchecked file access
-record DeltaInputs(Versions versions, Files files, DeltaLogReader reader, Caller caller) {
+record DeltaInputs(
+    UncheckedVersionLookup versions, Files files, DeltaLogReader reader, Caller caller) {
   private static final int KEYS_AT_ONCE = 20_000;
 
   /// @throws MillraceException ACCESS_DENIED, INVALID_ARGUMENT

@@ -23,11 +23,11 @@ import dev.millrace.model.JobSandbox;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.DeltaLogReader;
 import dev.millrace.records.Handlers;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.rights.accounts.DenyCheck;
-import dev.millrace.rights.accounts.RightCheck;
-import dev.millrace.rights.accounts.Withheld;
+import dev.millrace.rights.accounts.DisabledCapabilities;
+import dev.millrace.rights.accounts.PermissionCheck;
 import dev.millrace.rights.quotas.StoredQuotas;
 import java.util.List;
 import java.util.Optional;
@@ -43,18 +43,18 @@ import java.util.function.Supplier;
 /// explicitly and forward none unchecked: a new abstract method doesn't compile until it has a
 /// check, and a new default method can only call the checked ones. Ordinary users get no [Admin] or
 /// [Plans] at all.
-public final class Guard implements RightCheck {
+public final class Guard implements PermissionCheck {
   private static final int MAX_IDEMPOTENCY_KEYS = 20_000;
 
   private final LruMap<List<String>, JobId> idsByKey = new LruMap<>(MAX_IDEMPOTENCY_KEYS);
   private final Millrace backend;
-  private final Versions versions;
+  private final UncheckedVersionLookup versions;
   private final DeltaLogReader deltaLogs;
   private final Audit audit;
   private final IdSource ids;
   private final StoredQuotas quotas;
   private final JobOwners owners;
-  private final AuditFacts facts;
+  private final AuditDetailsLookup detailsLookup;
   private final DenyCheck denials;
   private final Predicate<Caller> mayDestroy;
 
@@ -69,11 +69,11 @@ public final class Guard implements RightCheck {
     this.mayDestroy = mayDestroy;
     this.denials = denials;
     this.backend = backend;
-    this.versions = new Versions(catalog);
+    this.versions = new UncheckedVersionLookup(catalog);
     this.deltaLogs = new DeltaLogReader(versions, backend);
     this.audit = audit;
     this.ids = ids;
-    this.facts = new AuditFacts(catalog);
+    this.detailsLookup = new AuditDetailsLookup(catalog);
     this.quotas = new StoredQuotas(catalog);
     this.owners = new JobOwners(backend::jobs);
   }
@@ -83,7 +83,8 @@ public final class Guard implements RightCheck {
   @Override
   public boolean may(Caller caller, Right right, BucketName bucket, String key) {
     return caller.administrator()
-        || (caller.signedIn() && new Rights(trail(caller), owners).may(right, bucket, key));
+        || (caller.signedIn()
+            && new UserPermissions(trail(caller), owners).may(right, bucket, key));
   }
 
   @Override
@@ -111,7 +112,7 @@ public final class Guard implements RightCheck {
       Caller caller, BucketName bucket, String key, BooleanSupplier hasBytes) {
     if (!bucket.system() && !mayDestroy.test(caller) && hasBytes.getAsBoolean()) {
       audit.refused(caller, Capability.DESTROY.word(), bucket + "/" + key);
-      throw Withheld.refusal(Capability.DESTROY);
+      throw DisabledCapabilities.refusal(Capability.DESTROY);
     }
   }
 
@@ -124,14 +125,17 @@ public final class Guard implements RightCheck {
             ? files
             : new UserFiles(
                 files,
-                new Rights(trail(caller), owners),
+                new UserPermissions(trail(caller), owners),
                 new UserPuts(files, caller, ids),
                 denials,
                 ref ->
                     requireDestroy(
-                        caller, ref.bucket(), ref.key().value(), () -> !facts.isMarker(ref))),
+                        caller,
+                        ref.bucket(),
+                        ref.key().value(),
+                        () -> !detailsLookup.isMarker(ref))),
         trail(caller),
-        facts);
+        detailsLookup);
   }
 
   /// Fails with UNAUTHENTICATED for a caller that is not signed in.
@@ -177,12 +181,14 @@ public final class Guard implements RightCheck {
                     all,
                     new DeltaInputs(versions, backend.files(), deltaLogs, caller).addTo(request)),
             trail(caller),
-            facts);
+            detailsLookup);
     if (caller.limit().isPresent() && caller.policy().isEmpty()) {
-      return new LimitedJobs(jobs, new Rights(trail(caller), owners));
+      return new LimitedJobs(jobs, new UserPermissions(trail(caller), owners));
     }
     caller.requireUnlimited("jobs");
-    return caller.administrator() ? jobs : new UserJobs(jobs, new Rights(trail(caller), owners));
+    return caller.administrator()
+        ? jobs
+        : new UserJobs(jobs, new UserPermissions(trail(caller), owners));
   }
 
   /// Fails with ACCESS_DENIED unless the caller is an administrator.
@@ -208,13 +214,14 @@ public final class Guard implements RightCheck {
 
   /// Makes a call that checks permissions itself. For an ordinary user, information about other
   /// users is removed from its error.
-  public <T> T censored(Caller caller, Supplier<T> call) {
-    return caller.administrator() ? call.get() : Refusals.censored(call);
+  public <T> T withRedactedErrors(Caller caller, Supplier<T> call) {
+    return caller.administrator() ? call.get() : AccessErrors.withRedactedErrors(call);
   }
 
   /// The files for ZeroMQ clients.
   public ClientFiles clientFiles() {
-    return new ClientFiles(client -> new AuditedFiles(backend.files(), trail(client), facts));
+    return new ClientFiles(
+        client -> new AuditedFiles(backend.files(), trail(client), detailsLookup));
   }
 
   public void addTo(Handlers handlers) {

@@ -36,16 +36,16 @@ final class LimitedJobs implements Jobs {
 
   private final Jobs unchecked;
   private final UserJobs own;
-  private final Rights rights;
+  private final UserPermissions permissions;
 
   /// The jobs whose inputs have been checked. An instance's permissions never change.
   private final Set<JobId> permitted = ConcurrentHashMap.newKeySet();
 
   /// @param jobs makes the account the owner of new jobs
-  LimitedJobs(Jobs jobs, Rights rights) {
+  LimitedJobs(Jobs jobs, UserPermissions permissions) {
     this.unchecked = jobs;
-    this.own = new UserJobs(jobs, rights);
-    this.rights = rights;
+    this.own = new UserJobs(jobs, permissions);
+    this.permissions = permissions;
   }
 
   /// Returns the id with a hash of the caller's token embedded in it. Callers can't choose ids, so
@@ -74,7 +74,7 @@ final class LimitedJobs implements Jobs {
   private JobId permitted(JobId id) {
     if (!permitted.contains(id)) {
       var _ = own.progress(id);
-      if (!marked(id.value(), rights.caller()).equals(id)
+      if (!marked(id.value(), permissions.caller()).equals(id)
           || !unchecked.explain(id, Integer.MAX_VALUE).inputs().stream()
               .allMatch(input -> mayRead(input.ref()))) {
         throw refusal();
@@ -87,11 +87,11 @@ final class LimitedJobs implements Jobs {
   /// Whether the token may read at all. A query without files has no input check that would reject
   /// an upload-only token.
   private boolean readsAnything() {
-    return rights.caller().limit().orElseThrow().rights().contains(Right.READ);
+    return permissions.caller().limit().orElseThrow().rights().contains(Right.READ);
   }
 
   private boolean mayRead(ObjectRef input) {
-    return rights.may(Right.READ, input.bucket(), input.key().value());
+    return permissions.may(Right.READ, input.bucket(), input.key().value());
   }
 
   @Override
@@ -106,7 +106,7 @@ final class LimitedJobs implements Jobs {
 
   @Override
   public void output(JobId id, OutputStream sink) {
-    Refusals.censored(() -> {
+    AccessErrors.withRedactedErrors(() -> {
       unchecked.output(permitted(id), sink);
       return id;
     });

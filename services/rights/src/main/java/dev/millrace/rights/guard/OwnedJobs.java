@@ -39,17 +39,17 @@ final class OwnedJobs implements Jobs {
   private final Jobs jobs;
   private final BiFunction<Jobs, JobRequest, JobProgress> submission;
   private final AuditTrail trail;
-  private final AuditFacts facts;
+  private final AuditDetailsLookup detailsLookup;
 
   OwnedJobs(
       Jobs jobs,
       BiFunction<Jobs, JobRequest, JobProgress> submission,
       AuditTrail trail,
-      AuditFacts facts) {
+      AuditDetailsLookup detailsLookup) {
     this.submission = submission;
     this.jobs = jobs;
     this.trail = trail;
-    this.facts = facts;
+    this.detailsLookup = detailsLookup;
   }
 
   private Optional<JobOwner> owner() {
@@ -80,7 +80,7 @@ final class OwnedJobs implements Jobs {
     JobInfo job = progress.job();
     String output = job.spec().outputBucket() + "/" + job.spec().outputKey();
     String subject = "job " + job.id() + " " + origin + " to " + output;
-    facts
+    detailsLookup
         .inputs(job)
         .map(inputs -> Event.run(job.id(), subject, inputs, output))
         .orElse(List.of(Event.of("run", subject)))

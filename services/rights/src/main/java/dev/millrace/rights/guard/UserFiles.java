@@ -1,6 +1,6 @@
 package dev.millrace.rights.guard;
 
-import static dev.millrace.rights.guard.Refusals.censored;
+import static dev.millrace.rights.guard.AccessErrors.withRedactedErrors;
 
 import dev.millrace.client.Files;
 import dev.millrace.client.OpenObject;
@@ -29,56 +29,56 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// File access that is restricted to an ordinary user's [Rights]. Thread-safe.
+/// File access that is restricted to an ordinary user's [UserPermissions]. Thread-safe.
 final class UserFiles implements Files {
   private final Files files;
-  private final Rights rights;
+  private final UserPermissions permissions;
   private final UserPuts puts;
   private final DenyCheck denials;
   private final Consumer<ObjectRef> destroyCheck;
 
   UserFiles(
       Files files,
-      Rights rights,
+      UserPermissions permissions,
       UserPuts puts,
       DenyCheck denials,
       Consumer<ObjectRef> destroyCheck) {
     this.destroyCheck = destroyCheck;
     this.files = files;
-    this.rights = rights;
+    this.permissions = permissions;
     this.puts = puts;
     this.denials = denials;
   }
 
   @Override
   public Bucket createBucket(BucketName name, Optional<StoragePolicy> policy) {
-    throw Refusals.forAdministrators("creating a bucket");
+    throw AccessErrors.forAdministrators("creating a bucket");
   }
 
   @Override
   public void deleteBucket(BucketName name) {
-    throw Refusals.forAdministrators("removing a bucket");
+    throw AccessErrors.forAdministrators("removing a bucket");
   }
 
   @Override
   public List<Bucket> buckets() {
-    return files.buckets().stream().filter(bucket -> rights.sees(bucket.name())).toList();
+    return files.buckets().stream().filter(bucket -> permissions.canSee(bucket.name())).toList();
   }
 
   @Override
   public ObjectInfo put(PutRequest request, InputStream body) {
-    ObjectKey key = rights.require(Right.WRITE, request.bucket(), request.key());
+    ObjectKey key = permissions.require(Right.WRITE, request.bucket(), request.key());
     if (!(request.precondition() instanceof Precondition.None)) {
-      rights.require(Right.READ, request.bucket(), key); // A failure reveals what exists.
+      permissions.require(Right.READ, request.bucket(), key); // A failure reveals what exists.
     }
     if (!request.s3().tags().isEmpty()) {
       requireForTags(S3Action.TAG_NEW_OBJECT, KeyScope.of(request.bucket(), key));
     }
-    return censored(() -> puts.put(request, key, body));
+    return withRedactedErrors(() -> puts.put(request, key, body));
   }
 
   private void requireForTags(S3Action action, KeyScope file) {
-    denials.require(rights.caller(), action, file, "the tags of " + file);
+    denials.require(permissions.caller(), action, file, "the tags of " + file);
   }
 
   /// Checks that the caller may copy the source's tags, which a copy inherits. The tags are looked
@@ -87,8 +87,8 @@ final class UserFiles implements Files {
   /// @return the source, or the exact version that was found to have no tags
   private ObjectRef withPermittedTags(ObjectRef source, KeyScope target) {
     KeyScope from = KeyScope.of(source.bucket(), source.key());
-    if (!denials.mayDeny(rights.caller(), S3Action.GET_OBJECT_TAGGING, from)
-        && !denials.mayDeny(rights.caller(), S3Action.TAG_NEW_OBJECT, target)) {
+    if (!denials.mayDeny(permissions.caller(), S3Action.GET_OBJECT_TAGGING, from)
+        && !denials.mayDeny(permissions.caller(), S3Action.TAG_NEW_OBJECT, target)) {
       return source;
     }
     ObjectInfo version = stat(source);
@@ -101,68 +101,71 @@ final class UserFiles implements Files {
 
   @Override
   public List<ObjectRef> lost(List<ObjectRef> versions) {
-    return censored(() ->
+    return withRedactedErrors(() ->
         files.lost(
             versions.stream()
-                .filter(ref -> rights.may(Right.READ, ref.bucket(), ref.key().value()))
+                .filter(ref -> permissions.may(Right.READ, ref.bucket(), ref.key().value()))
                 .toList()));
   }
 
   @Override
   public ObjectInfo stat(ObjectRef ref) {
-    return censored(() -> files.stat(rights.require(Right.READ, ref)));
+    return withRedactedErrors(() -> files.stat(permissions.require(Right.READ, ref)));
   }
 
   @Override
   public OpenObject open(ObjectRef ref, ByteRange range) {
-    return censored(() -> files.open(rights.require(Right.READ, ref), range));
+    return withRedactedErrors(() -> files.open(permissions.require(Right.READ, ref), range));
   }
 
   @Override
   public OpenObject openPart(ObjectRef version, ByteRange range) {
-    return censored(() -> files.openPart(rights.require(Right.READ, version), range));
+    return withRedactedErrors(
+        () -> files.openPart(permissions.require(Right.READ, version), range));
   }
 
   @Override
   public OpenObject openChosen(ObjectRef ref, Function<ObjectInfo, ByteRange> choice) {
-    return censored(() -> files.openChosen(rights.require(Right.READ, ref), choice));
+    return withRedactedErrors(() -> files.openChosen(permissions.require(Right.READ, ref), choice));
   }
 
   @Override
   public ListPage list(ListRequest asked) {
     BucketName bucket = asked.bucket();
-    rights.requireVisible(bucket);
-    String prefix = rights.meant(bucket, asked.prefix());
+    permissions.requireVisible(bucket);
+    String prefix = permissions.resolvePrivateKey(bucket, asked.prefix());
     ListRequest request =
         new ListRequest(
             bucket, prefix, asked.delimiter(), asked.allVersions(), asked.after(), asked.limit());
-    return censored(() ->
-        rights.may(Right.READ, bucket, prefix)
+    return withRedactedErrors(() ->
+        permissions.may(Right.READ, bucket, prefix)
             ? files.list(request)
-            : VisibleListing.page(files::list, request, rights.partsUnder(bucket, prefix)));
+            : VisibleListing.page(files::list, request, permissions.partsUnder(bucket, prefix)));
   }
 
   @Override
   public List<VersionInfo> versions(BucketName bucket, ObjectKey key) {
-    return censored(() -> files.versions(bucket, rights.require(Right.READ, bucket, key)));
+    return withRedactedErrors(
+        () -> files.versions(bucket, permissions.require(Right.READ, bucket, key)));
   }
 
   @Override
   public Page<VersionInfo> versions(
       BucketName bucket, ObjectKey key, Optional<VersionId> after, int limit) {
-    return censored(
-        () -> files.versions(bucket, rights.require(Right.READ, bucket, key), after, limit));
+    return withRedactedErrors(
+        () -> files.versions(bucket, permissions.require(Right.READ, bucket, key), after, limit));
   }
 
   @Override
   public DeleteMarker delete(BucketName bucket, ObjectKey key, Optional<VersionId> current) {
-    return censored(() -> files.delete(bucket, rights.require(Right.DELETE, bucket, key), current));
+    return withRedactedErrors(
+        () -> files.delete(bucket, permissions.require(Right.DELETE, bucket, key), current));
   }
 
   @Override
   public void destroy(ObjectRef ref) {
-    censored(() -> {
-      ObjectRef permitted = rights.require(Right.DELETE, ref);
+    withRedactedErrors(() -> {
+      ObjectRef permitted = permissions.require(Right.DELETE, ref);
       destroyCheck.accept(permitted);
       files.destroy(permitted);
       return ref;
@@ -171,30 +174,30 @@ final class UserFiles implements Files {
 
   @Override
   public ObjectInfo move(ObjectRef current, BucketName bucket, ObjectKey key) {
-    ObjectRef from = rights.require(Right.DELETE, rights.require(Right.READ, current));
-    ObjectKey to = rights.require(Right.WRITE, bucket, key);
+    ObjectRef from = permissions.require(Right.DELETE, permissions.require(Right.READ, current));
+    ObjectKey to = permissions.require(Right.WRITE, bucket, key);
     ObjectRef permitted = withPermittedTags(from, KeyScope.of(bucket, to));
-    return censored(() -> files.move(permitted, bucket, to));
+    return withRedactedErrors(() -> files.move(permitted, bucket, to));
   }
 
   @Override
   public ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
-    ObjectRef ref = rights.require(Right.WRITE, rights.require(Right.READ, current));
-    return censored(() -> files.setAttributes(ref, file));
+    ObjectRef ref = permissions.require(Right.WRITE, permissions.require(Right.READ, current));
+    return withRedactedErrors(() -> files.setAttributes(ref, file));
   }
 
   @Override
   public ObjectInfo restore(ObjectRef earlier, VersionId current) {
-    ObjectRef ref = rights.require(Right.WRITE, rights.require(Right.READ, earlier));
-    return censored(() -> files.restore(ref, current));
+    ObjectRef ref = permissions.require(Right.WRITE, permissions.require(Right.READ, earlier));
+    return withRedactedErrors(() -> files.restore(ref, current));
   }
 
   @Override
   public ObjectInfo copy(
       ObjectRef source, BucketName bucket, ObjectKey key, Optional<FileAttributes> file) {
-    ObjectRef from = rights.require(Right.READ, source);
-    ObjectKey to = rights.require(Right.WRITE, bucket, key);
+    ObjectRef from = permissions.require(Right.READ, source);
+    ObjectKey to = permissions.require(Right.WRITE, bucket, key);
     ObjectRef permitted = withPermittedTags(from, KeyScope.of(bucket, to));
-    return censored(() -> files.copy(permitted, bucket, to, file));
+    return withRedactedErrors(() -> files.copy(permitted, bucket, to, file));
   }
 }

@@ -1,6 +1,6 @@
 package dev.millrace.rights.guard;
 
-import static dev.millrace.rights.guard.Refusals.censored;
+import static dev.millrace.rights.guard.AccessErrors.withRedactedErrors;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -18,7 +18,7 @@ import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSandbox;
 import dev.millrace.model.JobSpec;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
@@ -41,12 +41,12 @@ import java.util.function.Supplier;
 /// program, the inputs and the output. Thread-safe.
 final class UserJobs implements Jobs {
   private final Jobs jobs;
-  private final Rights rights;
+  private final UserPermissions permissions;
 
   /// @param jobs makes the user the owner of new jobs
-  UserJobs(Jobs jobs, Rights rights) {
+  UserJobs(Jobs jobs, UserPermissions permissions) {
     this.jobs = jobs;
-    this.rights = rights;
+    this.permissions = permissions;
   }
 
   @Override
@@ -54,7 +54,7 @@ final class UserJobs implements Jobs {
     JobRequest permitted =
         new JobRequest(
             permitted(request.program(), request.options()),
-            request.inputs().stream().map(input -> rights.require(Right.READ, input)).toList(),
+            request.inputs().stream().map(input -> permissions.require(Right.READ, input)).toList(),
             request.labels(),
             request.outputBucket(),
             request
@@ -86,26 +86,26 @@ final class UserJobs implements Jobs {
 
   private void requireFolder(BucketName bucket, String path) {
     if (!bucket.system()) {
-      rights.require(Right.READ, bucket, CompanionRule.folderOf(path));
+      permissions.require(Right.READ, bucket, CompanionRule.folderOf(path));
     }
   }
 
   private void requirePruning(JobRequest request) {
     if (request.outputBucket().isPresent() && request.outputKey().isPresent()) {
       String key = request.outputKey().get().value();
-      rights.require(
+      permissions.require(
           Right.DELETE, request.outputBucket().get(), key.endsWith("/") ? key : key + "/");
     }
   }
 
   private Program permitted(Program program, JobOptions options) {
     if (options.unsandboxed()) {
-      throw Refusals.forAdministrators("--unsandboxed");
+      throw AccessErrors.forAdministrators("--unsandboxed");
     }
     for (WithFiles files : program.settings().with()) {
-      rights.require(Right.READ, files.bucket(), files.path());
+      permissions.require(Right.READ, files.bucket(), files.path());
     }
-    if (!rights.caller().mayRunCommands()) {
+    if (!permissions.caller().mayRunCommands()) {
       if (program.runsScript()) {
         throw new MillraceException(
             ErrorCode.ACCESS_DENIED,
@@ -119,7 +119,7 @@ final class UserJobs implements Jobs {
     }
     ProgramSettings settings = program.settings();
     Optional<ObjectRef> archive =
-        settings.environmentArchive().map(named -> rights.require(Right.READ, named));
+        settings.environmentArchive().map(named -> permissions.require(Right.READ, named));
     return switch (program.with(
         settings.withEnvironmentArchive(archive).withStep(settings.step().map(this::permitted)))) {
       case Program.Instruction instruction -> instruction;
@@ -127,7 +127,8 @@ final class UserJobs implements Jobs {
           command.withShipped(
               command.shipped().stream()
                   .map(file ->
-                      new Program.Shipped(file.name(), rights.require(Right.READ, file.content())))
+                      new Program.Shipped(
+                          file.name(), permissions.require(Right.READ, file.content())))
                   .toList());
     };
   }
@@ -135,17 +136,17 @@ final class UserJobs implements Jobs {
   private Step permitted(Step step) {
     Step bound = step.withBinds(step.binds().stream().map(this::permitted).toList());
     return step.stdin()
-        .map(file -> bound.withStdin(rights.require(Right.READ, file)))
+        .map(file -> bound.withStdin(permissions.require(Right.READ, file)))
         .orElse(bound);
   }
 
   /// Checks the permissions for a bound path. A writable one also needs delete permission, because
   /// a command can delete and rename files in any folder that it can write to.
   private Step.Bind permitted(Step.Bind bind) {
-    String key = rights.require(Right.READ, bind.bucket(), bind.key());
+    String key = permissions.require(Right.READ, bind.bucket(), bind.key());
     if (bind.writable()) {
-      rights.require(Right.WRITE, bind.bucket(), key);
-      rights.require(Right.DELETE, bind.bucket(), key);
+      permissions.require(Right.WRITE, bind.bucket(), key);
+      permissions.require(Right.DELETE, bind.bucket(), key);
     }
     return new Step.Bind(bind.path(), bind.bucket(), key, bind.writable());
   }
@@ -154,7 +155,7 @@ final class UserJobs implements Jobs {
     return new PrefixInput(
         input.before(),
         input.bucket(),
-        rights.require(Right.READ, input.bucket(), input.prefix()),
+        permissions.require(Right.READ, input.bucket(), input.prefix()),
         input.labelHead(),
         input.only());
   }
@@ -163,21 +164,21 @@ final class UserJobs implements Jobs {
   /// the trailing `/` that a grant has.
   private ObjectKey output(Program program, BucketName bucket, ObjectKey key) {
     boolean folder =
-        !rights.may(Right.WRITE, bucket, key.value())
-            && rights.may(Right.WRITE, bucket, key + "/")
+        !permissions.may(Right.WRITE, bucket, key.value())
+            && permissions.may(Right.WRITE, bucket, key + "/")
             && (program.settings().each()
                 || switch (program) {
                   case Program.Instruction named -> jobs.instruction(named.name()).files();
                   case Program.Executable command -> command.files();
                 });
-    return rights.require(Right.WRITE, bucket, folder ? new ObjectKey(key + "/") : key);
+    return permissions.require(Right.WRITE, bucket, folder ? new ObjectKey(key + "/") : key);
   }
 
   @Override
   public JobProgress progress(JobId id) {
     JobProgress progress = shown(() -> jobs.progress(id));
     if (!isOwn(progress)) {
-      throw Missing.job(id);
+      throw NotFoundErrors.job(id);
     }
     return progress;
   }
@@ -191,8 +192,8 @@ final class UserJobs implements Jobs {
   @Override
   public void output(JobId id, OutputStream sink) {
     JobSpec spec = progress(id).job().spec();
-    rights.require(Right.READ, spec.outputBucket(), spec.outputKey());
-    censored(() -> {
+    permissions.require(Right.READ, spec.outputBucket(), spec.outputKey());
+    withRedactedErrors(() -> {
       jobs.output(id, sink);
       return id;
     });
@@ -200,7 +201,7 @@ final class UserJobs implements Jobs {
 
   @Override
   public List<RunningTask> running(JobId id, LogRequest logs) {
-    return censored(() -> jobs.running(own(id), logs));
+    return withRedactedErrors(() -> jobs.running(own(id), logs));
   }
 
   @Override
@@ -208,7 +209,7 @@ final class UserJobs implements Jobs {
     JobHistory page = jobs.pieces(own(id), from);
     return new JobHistory(
         page.attempts().stream()
-            .map(one -> one.with(one.outcome(), censored(one.detail())))
+            .map(one -> one.with(one.outcome(), withRedactedErrors(one.detail())))
             .toList(),
         page.nodes(),
         page.usage());
@@ -235,7 +236,7 @@ final class UserJobs implements Jobs {
 
   /// A user who may not read an input is not told whether it still exists.
   private Explanation.Input shown(Explanation.Input input) {
-    return rights.may(Right.READ, input.ref().bucket(), input.ref().key().value())
+    return permissions.may(Right.READ, input.ref().bucket(), input.ref().key().value())
         ? input
         : new Explanation.Input(input.ref(), input.label(), Optional.empty());
   }
@@ -252,7 +253,7 @@ final class UserJobs implements Jobs {
     JobSandbox sandbox = spec.options().requiredSandbox();
     if (sandbox.trusted() && !sandbox.level().hasNamespaces()) {
       // Submitted while the account was an administrator. A retry would keep that trust.
-      throw Refusals.forAdministrators("the sandbox of job " + id);
+      throw AccessErrors.forAdministrators("the sandbox of job " + id);
     }
     if (!spec.outputBucket().equals(BucketName.RESULTS)) {
       output(spec.program(), spec.outputBucket(), spec.outputKey());
@@ -266,10 +267,10 @@ final class UserJobs implements Jobs {
     JobSpec computed = from.computed().spec();
     if (!permitted(computed.program(), computed.options()).equals(computed.program())
         || !from.inputs().stream()
-            .allMatch(input -> rights.require(Right.READ, input.ref()).equals(input.ref()))) {
+            .allMatch(input -> permissions.require(Right.READ, input.ref()).equals(input.ref()))) {
       // The job was submitted while the account was an administrator, and uses files outside its
       // private prefix.
-      throw Refusals.forAdministrators("the files of job " + id);
+      throw AccessErrors.forAdministrators("the files of job " + id);
     }
     return from.job().spec();
   }
@@ -293,7 +294,7 @@ final class UserJobs implements Jobs {
   }
 
   private Optional<String> self() {
-    return Optional.of(rights.caller().id());
+    return Optional.of(permissions.caller().id());
   }
 
   private boolean isOther(Optional<String> owner) {
@@ -321,18 +322,18 @@ final class UserJobs implements Jobs {
   }
 
   private boolean isOwn(JobProgress progress) {
-    return JobOwners.is(rights.caller(), progress.job().spec().owner());
+    return JobOwners.is(permissions.caller(), progress.job().spec().owner());
   }
 
   private JobId own(JobId id) {
-    if (!rights.owns(id)) {
-      throw Missing.job(id);
+    if (!permissions.owns(id)) {
+      throw NotFoundErrors.job(id);
     }
     return id;
   }
 
   private static JobProgress shown(Supplier<JobProgress> call) {
-    return shown(censored(call));
+    return shown(withRedactedErrors(call));
   }
 
   private static JobProgress shown(JobProgress progress) {
@@ -340,6 +341,6 @@ final class UserJobs implements Jobs {
   }
 
   private static JobInfo shown(JobInfo job) {
-    return job.withMessages(Refusals::censored);
+    return job.withMessages(AccessErrors::withRedactedErrors);
   }
 }

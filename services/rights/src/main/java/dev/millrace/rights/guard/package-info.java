@@ -2,10 +2,10 @@
 ///
 /// Start with [dev.millrace.rights.guard.Guard], which wraps the interfaces of `client` for one
 /// caller. An ordinary user's file call passes through `AuditedFiles` and then `UserFiles`, which
-/// asks `Rights` before it calls the backend. A job call passes through `UserJobs` and then
-/// `OwnedJobs`. Administrators skip the checks, but not the audit log. No method may reach the
+/// asks `UserPermissions` before it calls the backend. A job call passes through `UserJobs` and
+/// then `OwnedJobs`. Administrators skip the checks, but not the audit log. No method may reach the
 /// backend unchecked, and errors must not reveal names or files that the user can't see
-/// (`Refusals`).
+/// (`AccessErrors`).
 @NullMarked
 package dev.millrace.rights.guard;
 

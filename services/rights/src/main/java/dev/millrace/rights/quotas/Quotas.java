@@ -91,7 +91,7 @@ public final class Quotas {
     return new BucketUsages(
         CatalogQuery.ListBuckets.all(catalog::query)
             .map(bucket -> QuotaScope.of(bucket.name()))
-            .filter(scope -> sees(caller, scope))
+            .filter(scope -> canSee(caller, scope))
             .map(scope ->
                 view(
                     scope,
@@ -99,7 +99,7 @@ public final class Quotas {
                     quotas.getOrDefault(scope, Quota.NONE)))
             .toList(),
         quotas.entrySet().stream()
-            .filter(it -> sees(caller, it.getKey()))
+            .filter(it -> canSee(caller, it.getKey()))
             .flatMap(it ->
                 StoredQuotas.warning(
                     it.getKey(),
@@ -110,7 +110,7 @@ public final class Quotas {
             .toList());
   }
 
-  private boolean sees(Caller caller, QuotaScope scope) {
+  private boolean canSee(Caller caller, QuotaScope scope) {
     return scope
         .bucket()
         .map(name -> !name.system() && caller.may(Right.READ, name, ""))

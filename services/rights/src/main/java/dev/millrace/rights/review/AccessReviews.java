@@ -28,12 +28,12 @@ public final class AccessReviews {
 
   private static final int KEPT_TIMES = 30;
 
-  private record Kept(List<AccessEntry> entries, long untilNanos) {}
+  private record CachedEntries(List<AccessEntry> entries, long untilNanos) {}
 
   private final Access access;
   private final S3Findings s3;
   private final Clock clock;
-  private volatile Optional<Kept> kept = Optional.empty();
+  private volatile Optional<CachedEntries> cached = Optional.empty();
 
   public AccessReviews(Access access, S3Findings s3, Clock clock) {
     this.access = access;
@@ -49,17 +49,17 @@ public final class AccessReviews {
     handlers.add(AccessOperations.END, this::end);
   }
 
-  private Review review(Caller caller, Optional<String> place) {
-    return new Review(caller, access.as(caller), s3, place);
+  private AccessReview review(Caller caller, Optional<String> place) {
+    return new AccessReview(caller, access.as(caller), s3, place);
   }
 
   private AccessReport list(Caller caller, ListAccess request) {
-    Review review = review(caller, request.place());
+    AccessReview review = review(caller, request.place());
     request.user().ifPresent(review::requireAccount);
     return new AccessReport(
         (request.onlyS3() ? review.ofS3() : review.all())
             .filter(it -> request.user().map(it.concerns()::test).orElse(true))
-            .map(Finding::entry)
+            .map(AccessFinding::entry)
             .sorted(Comparator.comparing(AccessEntry::by).thenComparing(AccessEntry::who))
             .toList(),
         review.denials());
@@ -67,26 +67,27 @@ public final class AccessReviews {
 
   private synchronized List<AccessEntry> listPublic(Caller caller) {
     long start = clock.nanoTime();
-    return kept.filter(it -> it.untilNanos - start > 0)
-        .map(Kept::entries)
+    return cached
+        .filter(it -> it.untilNanos - start > 0)
+        .map(CachedEntries::entries)
         .orElseGet(() -> {
           List<AccessEntry> entries =
               review(caller, Optional.empty())
                   .ofS3()
-                  .map(Finding::entry)
+                  .map(AccessFinding::entry)
                   .filter(it -> it.by() == Basis.PUBLIC && it.suspended().isEmpty())
                   .toList();
           long tookNanos = clock.nanoTime() - start;
-          kept =
+          cached =
               tookNanos > QUICK_SEARCH_TIME.toNanos()
-                  ? Optional.of(new Kept(entries, start + KEPT_TIMES * tookNanos))
+                  ? Optional.of(new CachedEntries(entries, start + KEPT_TIMES * tookNanos))
                   : Optional.empty();
           return entries;
         });
   }
 
   private AccessEntry end(Caller caller, EndAccess request) {
-    Finding found =
+    AccessFinding found =
         review(caller, Optional.of(request.place()))
             .all()
             .filter(it -> it.entry().id().equals(Optional.of(request.id())))
@@ -97,7 +98,7 @@ public final class AccessReviews {
                     "access '%s': no such entry at %s: list the access again"
                         .formatted(Text.printable(request.id()), Text.printable(request.place()))));
     found.end().orElseThrow().run();
-    kept = Optional.empty();
+    cached = Optional.empty();
     return found.entry();
   }
 }

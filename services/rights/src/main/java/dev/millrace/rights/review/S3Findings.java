@@ -13,7 +13,7 @@ public interface S3Findings {
   ///
   /// @param reviewer the caller on whose behalf the access would be revoked
   /// @param accounts the account names, keyed by id
-  List<Finding> at(Place place, Caller reviewer, Map<String, String> accounts);
+  List<AccessFinding> at(ReviewTarget reviewTarget, Caller reviewer, Map<String, String> accounts);
 
   /// The effect of an account's or group's policy on one bucket.
   ///
@@ -22,8 +22,8 @@ public interface S3Findings {
       boolean allows, Set<Right> rights, String where, String detail, String policy) {}
 
   /// What the policies of an account allow and deny at these places.
-  List<AccountRule> ofAccount(User user, List<Place> places);
+  List<AccountRule> ofAccount(User user, List<ReviewTarget> reviewTargets);
 
   /// Describes each `Deny` that may apply at a place.
-  List<String> denials(Place place, Map<String, String> accounts);
+  List<String> denials(ReviewTarget reviewTarget, Map<String, String> accounts);
 }

@@ -1,9 +1,9 @@
 /// Access reviews, which report who can access which files and how, and can revoke that access.
 ///
-/// Start with `AccessReviews`, which handles the API operations. For each request, a `Review`
-/// collects a `Finding` for every role, grant, link, policy, ACL, client key and backup that covers
-/// the `Place`. Revoking repeats the search and runs the matching finding's action.
-/// `CredentialReset` revokes all credentials after a theft.
+/// Start with `AccessReviews`, which handles the API operations. For each request, an
+/// `AccessReview` collects an `AccessFinding` for every role, grant, link, policy, ACL, client key
+/// and backup that covers the `ReviewTarget`. Revoking repeats the search and runs the matching
+/// finding's action. `CredentialReset` revokes all credentials after a theft.
 @NullMarked
 package dev.millrace.rights.review;
 

@@ -23,7 +23,7 @@ import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.rights.accounts.AttachedPolicies;
 import dev.millrace.rights.accounts.PolicyRules;
-import dev.millrace.rights.review.Place;
+import dev.millrace.rights.review.ReviewTarget;
 import dev.millrace.wire.FeatureFormat;
 import java.util.HashSet;
 import java.util.List;
@@ -51,13 +51,13 @@ public final class AccessRules implements PolicyRules {
   static final Kind<Stored> KIND = new Kind<>("bucket-access", Stored.class, Kind.Access.GRANTS);
 
   record Rules(BucketAccess access, Policy policy, Dialect dialect) {
-    boolean asAtMinio() {
+    boolean usesMinioDialect() {
       return dialect == Dialect.MINIO;
     }
 
     /// The part of the policy that applies to signed-in callers.
     Policy forAccounts() {
-      return asAtMinio() ? Policy.NONE : policy;
+      return usesMinioDialect() ? Policy.NONE : policy;
     }
   }
 
@@ -190,7 +190,7 @@ public final class AccessRules implements PolicyRules {
     Policy own = Policy.of(attached);
     return caller.withGrants(
         Stream.concat(caller.grants().stream(), allowed(caller, own))
-            .map(grant -> undenied(caller, own, grant))
+            .map(grant -> withoutDenied(caller, own, grant))
             .filter(grant -> !grant.rights().isEmpty())
             .toList());
   }
@@ -208,16 +208,16 @@ public final class AccessRules implements PolicyRules {
 
   /// Removes the denied permissions from a grant. A shared link can be opened over any transport,
   /// so a `Deny` for plain HTTP always removes the permission to share.
-  private Grant undenied(Caller caller, Policy own, Grant grant) {
+  private Grant withoutDenied(Caller caller, Policy own, Grant grant) {
     var bucket = new BucketName(grant.bucket());
-    Place place = Place.of(new KeyScope(bucket, grant.prefix()));
+    ReviewTarget reviewTarget = ReviewTarget.of(new KeyScope(bucket, grant.prefix()));
     Policy ofBucket = read(bucket).map(Rules::forAccounts).orElse(Policy.NONE);
     Set<Right> rights = new HashSet<>(grant.rights());
     ACTIONS.forEach((right, actions) -> {
       Caller asking = right == Right.SHARE ? caller.withConfidential(false) : caller;
       if (Stream.concat(
               ofBucket.denials(asking).flatMap(Policy.Statement::namedActions),
-              own.denials(asking).flatMap(it -> it.actionsAt(place)))
+              own.denials(asking).flatMap(it -> it.actionsAt(reviewTarget)))
           .anyMatch(actions::contains)) {
         rights.remove(right);
       }
@@ -231,7 +231,7 @@ public final class AccessRules implements PolicyRules {
     Policy ofBucket =
         cache.get(scope.bucket(), this::read).map(Rules::forAccounts).orElse(Policy.NONE);
     return Stream.concat(ofBucket.denials(caller), Policy.of(attached).denials(caller))
-        .flatMap(it -> it.actionsAt(Place.of(scope)))
+        .flatMap(it -> it.actionsAt(ReviewTarget.of(scope)))
         .anyMatch(action::equals);
   }
 

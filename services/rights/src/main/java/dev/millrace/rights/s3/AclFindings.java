@@ -16,8 +16,8 @@ import dev.millrace.model.catalog.Amendment;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
-import dev.millrace.rights.review.Finding;
-import dev.millrace.rights.review.Place;
+import dev.millrace.rights.review.AccessFinding;
+import dev.millrace.rights.review.ReviewTarget;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -40,8 +40,8 @@ record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
     }
   }
 
-  List<Finding> all() {
-    List<Finding> found = new ArrayList<>();
+  List<AccessFinding> all() {
+    List<AccessFinding> found = new ArrayList<>();
     rights(scope.rules().access().acl(), true)
         .forEach((to, rights) ->
             found.add(
@@ -66,7 +66,7 @@ record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
             finding(
                 to,
                 tally.rights,
-                Optional.of(tally.count == 1 ? tally.first.value() : scope.place().prefix()),
+                Optional.of(tally.count == 1 ? tally.first.value() : scope.reviewTarget().prefix()),
                 tally.count == 1
                     ? "the ACL of a version"
                     : "the ACLs of " + tally.count + " versions, first of " + tally.first,
@@ -75,9 +75,9 @@ record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
   }
 
   /// @param path empty for the bucket's own ACL
-  private Finding finding(
+  private AccessFinding finding(
       Acl.Grantee to, Set<Right> rights, Optional<String> path, String detail, Runnable end) {
-    BucketName bucket = scope.place().bucket();
+    BucketName bucket = scope.reviewTarget().bucket();
     String who =
         scope
             .accounts()
@@ -86,14 +86,14 @@ record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
                 to.equals(Acl.Grantee.EVERYONE) ? BucketFindings.EVERYONE : "(every account)");
     var entry =
         new AccessEntry(
-            Finding.id(bucket, to.id(), path.isPresent()),
+            AccessFinding.id(bucket, to.id(), path.isPresent()),
             who,
             to.group() ? Basis.PUBLIC : Basis.ACL,
             rights,
             bucket + "/" + path.orElse(""),
             detail,
             to.group() ? scope.suspended(PublicAccessBlock::ignorePublicAcls) : Optional.empty());
-    return new Finding(entry, name -> to.group() || name.equals(who), Optional.of(end));
+    return new AccessFinding(entry, name -> to.group() || name.equals(who), Optional.of(end));
   }
 
   /// Maps an ACL's grantees to their permissions. The owner and removed accounts are omitted,
@@ -121,11 +121,12 @@ record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
   }
 
   private void eachAcl(BiConsumer<ObjectRef, Acl> action) {
-    Place place = scope.place();
+    ReviewTarget reviewTarget = scope.reviewTarget();
     Page.<StoredVersion>stream(last ->
             catalog.query(
-                new CatalogQuery.FindAcls(place.bucket(), place.prefix(), last.map(ObjectRef::of))))
-        .filter(version -> place.contains(version.key().value()))
+                new CatalogQuery.FindAcls(
+                    reviewTarget.bucket(), reviewTarget.prefix(), last.map(ObjectRef::of))))
+        .filter(version -> reviewTarget.contains(version.key().value()))
         .forEach(version ->
             Acl.parse(version.stored().details().acl())
                 .ifPresent(acl -> action.accept(ObjectRef.of(version), acl)));

@@ -10,9 +10,9 @@ import dev.millrace.model.BucketName;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.rights.accounts.AttachedPolicies;
-import dev.millrace.rights.accounts.Withheld;
-import dev.millrace.rights.review.Finding;
-import dev.millrace.rights.review.Place;
+import dev.millrace.rights.accounts.DisabledCapabilities;
+import dev.millrace.rights.review.AccessFinding;
+import dev.millrace.rights.review.ReviewTarget;
 import dev.millrace.rights.review.S3Findings;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ public record BucketFindings(
     Access access,
     Catalog catalog,
     AccessRules rules,
-    Withheld withheld,
+    DisabledCapabilities disabledCapabilities,
     AttachedPolicies attached,
     Audit audit)
     implements S3Findings {
@@ -40,7 +40,7 @@ public record BucketFindings(
   /// @param accounts the account names, keyed by id
   /// @param change changes the bucket's rules, and writes the given text to the audit log
   record Scope(
-      Place place,
+      ReviewTarget reviewTarget,
       AccessRules.Rules rules,
       Map<String, String> accounts,
       boolean publicAccessOff,
@@ -57,24 +57,25 @@ public record BucketFindings(
   }
 
   @Override
-  public List<Finding> at(Place place, Caller reviewer, Map<String, String> accounts) {
-    BucketName bucket = place.bucket();
+  public List<AccessFinding> at(
+      ReviewTarget reviewTarget, Caller reviewer, Map<String, String> accounts) {
+    BucketName bucket = reviewTarget.bucket();
     var scope =
         new Scope(
-            place,
+            reviewTarget,
             rules.latest(bucket),
             accounts,
-            withheld.publicAccessOff(),
+            disabledCapabilities.publicAccessOff(),
             (what, change) ->
                 rules.change(
                     bucket, change, audit.entry(reviewer, "end-access", bucket + " " + what)));
-    List<Finding> found = new ArrayList<>(PolicyFindings.allowed(scope));
+    List<AccessFinding> found = new ArrayList<>(PolicyFindings.allowed(scope));
     found.addAll(new AclFindings(scope, catalog, access.as(reviewer).files()).all());
     return found;
   }
 
   @Override
-  public List<AccountRule> ofAccount(User user, List<Place> places) {
+  public List<AccountRule> ofAccount(User user, List<ReviewTarget> reviewTargets) {
     List<AccountRule> found = new ArrayList<>();
     for (AttachedPolicies.Attached it : attached.of(user.id(), user.name()).policies()) {
       Policy policy = Policy.ofAccount(it.json());
@@ -82,40 +83,43 @@ public record BucketFindings(
           "the policy '%s' of %s"
               .formatted(
                   it.name(), it.group().map(group -> "the group " + group).orElse("the account"));
-      for (Place place : places) {
-        rule(it.name(), policy, true, name, place).ifPresent(found::add);
-        rule(it.name(), policy, false, name, place).ifPresent(found::add);
+      for (ReviewTarget reviewTarget : reviewTargets) {
+        rule(it.name(), policy, true, name, reviewTarget).ifPresent(found::add);
+        rule(it.name(), policy, false, name, reviewTarget).ifPresent(found::add);
       }
     }
     return found;
   }
 
   private static Optional<AccountRule> rule(
-      String name, Policy policy, boolean allows, String described, Place place) {
+      String name, Policy policy, boolean allows, String described, ReviewTarget reviewTarget) {
     Set<Right> rights = new TreeSet<>();
     Set<String> resources = new TreeSet<>();
     for (Policy.Statement statement : policy.statements()) {
-      Set<Right> decided = PolicyFindings.rights(statement, place);
+      Set<Right> decided = PolicyFindings.rights(statement, reviewTarget);
       if (statement.allows() == allows && !decided.isEmpty()) {
         rights.addAll(decided);
         resources.addAll(statement.resources().values());
       }
     }
-    return rights.isEmpty() || place.bucket().system()
+    return rights.isEmpty() || reviewTarget.bucket().system()
         ? Optional.empty()
         : Optional.of(
             new AccountRule(
                 allows,
                 rights,
-                place.bucket() + "/",
+                reviewTarget.bucket() + "/",
                 described + ", on " + String.join(", ", resources),
                 name));
   }
 
   @Override
-  public List<String> denials(Place place, Map<String, String> accounts) {
-    AccessRules.Rules known = rules.of(place.bucket());
+  public List<String> denials(ReviewTarget reviewTarget, Map<String, String> accounts) {
+    AccessRules.Rules known = rules.of(reviewTarget.bucket());
     return PolicyFindings.denials(
-        place, known.policy(), accounts, known.asAtMinio() ? "anonymous callers" : "everyone");
+        reviewTarget,
+        known.policy(),
+        accounts,
+        known.usesMinioDialect() ? "anonymous callers" : "everyone");
   }
 }

@@ -4,7 +4,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.s3.Wildcards;
 import dev.millrace.http.Hosts;
-import dev.millrace.http.Proxies;
+import dev.millrace.http.TrustedProxies;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.OffsetDateTime;
@@ -105,7 +105,7 @@ record Condition(
   /// Whether a network is too small to count as public. As at AWS, a network is public if it is
   /// wider than an IPv4 /8 or an IPv6 /32. Private IPv6 addresses, in `fc00::/7`, use the IPv4
   /// threshold.
-  private static boolean narrow(Proxies.Network network) {
+  private static boolean narrow(TrustedProxies.Network network) {
     byte[] address = network.address().getAddress();
     boolean global6 = address.length > Integer.BYTES && (address[0] & 0xfe) != 0xfc;
     return network.bits() >= (global6 ? 32 : 8);
@@ -142,9 +142,9 @@ record Condition(
     }
   }
 
-  private static Optional<Proxies> network(String text) {
+  private static Optional<TrustedProxies> network(String text) {
     try {
-      return Optional.of(Proxies.parse(List.of(text)));
+      return Optional.of(TrustedProxies.parse(List.of(text)));
     } catch (MillraceException _) {
       return Optional.empty();
     }

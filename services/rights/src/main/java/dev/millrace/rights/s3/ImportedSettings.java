@@ -44,10 +44,10 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
   ///
   /// @param sources the names of the buckets that were imported into it; at most two are recorded
   /// @param digests each setting's digest from the last time that it was equal on both sides
-  record Carried(long bucketId, List<String> sources, Map<String, String> digests) {}
+  record ImportState(long bucketId, List<String> sources, Map<String, String> digests) {}
 
-  private static final Kind<Carried> KIND =
-      new Kind<>("bucket-import", Carried.class, Kind.Access.NONE);
+  private static final Kind<ImportState> KIND =
+      new Kind<>("bucket-import", ImportState.class, Kind.Access.NONE);
 
   /// This key is added to the digests once an import has set the dialect, so that a later manual
   /// choice is kept.
@@ -73,12 +73,12 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
 
   private SettingDifferences carry(Caller caller, SettingsImport request) {
     Bucket bucket = access.as(caller).files().objects().bucket(request.bucket());
-    Carried before =
+    ImportState before =
         records
             .get(KIND, bucket.name().value())
             .map(Row::value)
             .filter(it -> it.bucketId() == bucket.id())
-            .orElseGet(() -> new Carried(bucket.id(), List.of(), Map.of()));
+            .orElseGet(() -> new ImportState(bucket.id(), List.of(), Map.of()));
     List<String> sources =
         Stream.concat(before.sources().stream(), Stream.of(request.source()))
             .distinct()
@@ -90,7 +90,7 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
     SourceSettings present = present(caller, bucket);
     List<SettingDifference> differences = new ArrayList<>();
     boolean fromMinio = request.dialect().equals(Optional.of(Dialect.MINIO));
-    boolean asAtMinio = rules.latest(bucket.name()).asAtMinio();
+    boolean asAtMinio = rules.latest(bucket.name()).usesMinioDialect();
     if (fromMinio
         && !asAtMinio
         && sources.size() == 1
@@ -134,7 +134,7 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
         digests.put(setting.name(), there);
       }
     }
-    var after = new Carried(bucket.id(), sources, digests);
+    var after = new ImportState(bucket.id(), sources, digests);
     if (!request.dryRun() && !after.equals(before)) {
       records.requireFormat(FeatureFormat.INDEXES);
       records.change(KIND.put(bucket.name().value(), after));

@@ -22,8 +22,9 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
 
-/// The [Files] of a [Permit]. The calls that no S3 handler needs are always refused. Thread-safe.
-record PermittedFiles(Permit permit) implements Files {
+/// The [Files] of an [S3Permit]. The calls that no S3 handler needs are always refused.
+/// Thread-safe.
+record PermittedFiles(S3Permit permit) implements Files {
   @Override
   public ObjectStore objects() {
     return new PermittedObjects(permit);

@@ -53,8 +53,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// The [ObjectStore] of a [Permit]. Each method lists the actions that authorize it. Thread-safe.
-record PermittedObjects(Permit permit) implements ObjectStore {
+/// The [ObjectStore] of an [S3Permit]. Each method lists the actions that authorize it.
+/// Thread-safe.
+record PermittedObjects(S3Permit permit) implements ObjectStore {
   private static ObjectStore objects(Millrace backend) {
     return backend.files().objects();
   }

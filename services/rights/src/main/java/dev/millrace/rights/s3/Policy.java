@@ -12,7 +12,7 @@ import dev.millrace.client.s3.S3Action;
 import dev.millrace.client.s3.Wildcards;
 import dev.millrace.model.BucketName;
 import dev.millrace.rights.accounts.AttachedPolicies;
-import dev.millrace.rights.review.Place;
+import dev.millrace.rights.review.ReviewTarget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -83,9 +83,10 @@ record Policy(List<Statement> statements) {
 
     /// The actions that this statement may apply to at a place, assuming that all its conditions
     /// hold.
-    Stream<S3Action> actionsAt(Place place) {
-      boolean onBucket = resources.has(pattern -> Wildcards.match(pattern, place.bucket().value()));
-      boolean onObjects = reachesObjects(resources, place);
+    Stream<S3Action> actionsAt(ReviewTarget reviewTarget) {
+      boolean onBucket =
+          resources.has(pattern -> Wildcards.match(pattern, reviewTarget.bucket().value()));
+      boolean onObjects = reachesObjects(resources, reviewTarget);
       return namedActions().filter(action -> action.need().onObject() ? onObjects : onBucket);
     }
 
@@ -134,21 +135,21 @@ record Policy(List<Statement> statements) {
         .filter(it -> !(caller.confidential() && it.onlyWithoutHttps()));
   }
 
-  static boolean reachesObjects(Choice resources, Place place) {
-    String name = place.bucket() + "/" + place.prefix();
+  static boolean reachesObjects(Choice resources, ReviewTarget reviewTarget) {
+    String name = reviewTarget.bucket() + "/" + reviewTarget.prefix();
     if (resources.negated()) {
       return resources.has(pattern ->
           !pattern.contains(USER_NAME)
-              && (place.folder().isEmpty() || pattern.endsWith("*"))
+              && (reviewTarget.folder().isEmpty() || pattern.endsWith("*"))
               && Wildcards.match(pattern, name));
     }
     return resources.values().stream()
         .map(pattern -> pattern.replace(USER_NAME, "*"))
         .anyMatch(pattern ->
             Wildcards.match(pattern, name)
-                || place
+                || reviewTarget
                     .folder()
-                    .filter(it -> matchesUnder(pattern, place.bucket() + "/" + it))
+                    .filter(it -> matchesUnder(pattern, reviewTarget.bucket() + "/" + it))
                     .isPresent());
   }
 

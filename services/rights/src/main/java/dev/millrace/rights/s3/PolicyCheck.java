@@ -62,7 +62,8 @@ final class PolicyCheck {
   static void require(Policy policy, Optional<BucketName> bucket) {
     for (int i = 0; i < policy.statements().size(); i++) {
       Policy.Statement statement = policy.statements().get(i);
-      Optional<String> fault = statement.allows() ? Optional.empty() : fault(statement, bucket);
+      Optional<String> fault =
+          statement.allows() ? Optional.empty() : neverMatchesReason(statement, bucket);
       if (fault.isPresent()) {
         throw Policy.invalid(
             "the Deny of statement " + (i + 1) + " can never match, because " + fault.get());
@@ -71,7 +72,8 @@ final class PolicyCheck {
   }
 
   /// Why a statement, or one of its actions, can never match.
-  static Optional<String> fault(Policy.Statement statement, Optional<BucketName> bucket) {
+  static Optional<String> neverMatchesReason(
+      Policy.Statement statement, Optional<BucketName> bucket) {
     Policy.Choice principals = statement.principals();
     if (principals.negated()
         ? principals.values().contains("*")

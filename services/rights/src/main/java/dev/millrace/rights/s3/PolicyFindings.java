@@ -12,8 +12,8 @@ import dev.millrace.client.operation.RecordJson;
 import dev.millrace.client.s3.BucketAccess;
 import dev.millrace.client.s3.S3Action;
 import dev.millrace.model.BucketName;
-import dev.millrace.rights.review.Finding;
-import dev.millrace.rights.review.Place;
+import dev.millrace.rights.review.AccessFinding;
+import dev.millrace.rights.review.ReviewTarget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,10 +28,10 @@ import java.util.stream.Stream;
 final class PolicyFindings {
   private PolicyFindings() {}
 
-  static List<Finding> allowed(BucketFindings.Scope scope) {
-    List<Finding> found = new ArrayList<>();
+  static List<AccessFinding> allowed(BucketFindings.Scope scope) {
+    List<AccessFinding> found = new ArrayList<>();
     for (Policy.Statement statement : scope.rules().policy().statements()) {
-      if (statement.allows() && !rights(statement, scope.place()).isEmpty()) {
+      if (statement.allows() && !rights(statement, scope.reviewTarget()).isEmpty()) {
         statement.principals().values().stream()
             .distinct()
             .filter(id -> id.equals("*") || scope.accounts().containsKey(id))
@@ -41,9 +41,9 @@ final class PolicyFindings {
     return found;
   }
 
-  private static Finding finding(
+  private static AccessFinding finding(
       BucketFindings.Scope scope, Policy.Statement statement, String principal) {
-    BucketName bucket = scope.place().bucket();
+    BucketName bucket = scope.reviewTarget().bucket();
     boolean all = principal.equals("*");
     boolean open = all && statement.isOpen();
     String who =
@@ -54,16 +54,16 @@ final class PolicyFindings {
     String detail = "the bucket policy allows " + describe(statement);
     var entry =
         new AccessEntry(
-            Finding.id(bucket, principal, detail),
+            AccessFinding.id(bucket, principal, detail),
             who,
             open ? Basis.PUBLIC : Basis.POLICY,
-            rights(statement, scope.place()),
+            rights(statement, scope.reviewTarget()),
             bucket + "/",
             detail,
             statement.isOpen()
                 ? scope.suspended(block -> block.restrictPublicBuckets() && statement.isPublic())
                 : Optional.empty());
-    return new Finding(
+    return new AccessFinding(
         entry,
         name -> all || name.equals(who),
         Optional.of(() ->
@@ -80,12 +80,13 @@ final class PolicyFindings {
   }
 
   static List<String> denials(
-      Place place, Policy policy, Map<String, String> accounts, String all) {
+      ReviewTarget reviewTarget, Policy policy, Map<String, String> accounts, String all) {
     List<String> texts = new ArrayList<>();
     for (Policy.Statement statement :
         policy.statements().stream().filter(it -> !it.allows()).toList()) {
-      Optional<String> fault = PolicyCheck.fault(statement, Optional.of(place.bucket()));
-      if (fault.isPresent() || !rights(statement, place).isEmpty()) {
+      Optional<String> fault =
+          PolicyCheck.neverMatchesReason(statement, Optional.of(reviewTarget.bucket()));
+      if (fault.isPresent() || !rights(statement, reviewTarget).isEmpty()) {
         Policy.Choice principals = statement.principals();
         List<String> names =
             principals.values().stream()
@@ -94,7 +95,7 @@ final class PolicyFindings {
         texts.add(
             "the policy of %s denies %s %s%s"
                 .formatted(
-                    place.bucket(),
+                    reviewTarget.bucket(),
                     text(new Policy.Choice(names, principals.negated())),
                     describe(statement),
                     fault.map(why -> "; this can never match, because " + why).orElse("")));
@@ -122,8 +123,11 @@ final class PolicyFindings {
     return (choice.negated() ? "all but " : "") + String.join(", ", choice.values());
   }
 
-  static Set<Right> rights(Policy.Statement statement, Place place) {
-    return statement.actionsAt(place).flatMap(PolicyFindings::rightsOf).collect(Collectors.toSet());
+  static Set<Right> rights(Policy.Statement statement, ReviewTarget reviewTarget) {
+    return statement
+        .actionsAt(reviewTarget)
+        .flatMap(PolicyFindings::rightsOf)
+        .collect(Collectors.toSet());
   }
 
   /// A caller that can change who has access counts as able to share.

@@ -17,12 +17,12 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
 import dev.millrace.net.Catalog;
-import dev.millrace.records.Versions;
+import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.records.move.Move;
 import dev.millrace.records.move.MoveParticipant;
 import dev.millrace.rights.accounts.Accounts;
-import dev.millrace.rights.review.Place;
+import dev.millrace.rights.review.ReviewTarget;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -101,7 +101,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
         Optional<Exact> exact = exact(move, bucket, patterns, value);
         if (exact.isPresent()) {
           effects.add(
-              obstacle(move, patterns, exact.get())
+              blockingReason(move, patterns, exact.get())
                   .map(why ->
                       new Effect(
                           Effect.RIGHT,
@@ -160,7 +160,8 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
   }
 
   private static boolean reaches(String pattern, KeyScope scope) {
-    return Policy.reachesObjects(new Policy.Choice(List.of(pattern), false), Place.of(scope));
+    return Policy.reachesObjects(
+        new Policy.Choice(List.of(pattern), false), ReviewTarget.of(scope));
   }
 
   private static Optional<Exact> exact(
@@ -184,10 +185,10 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
     return text.replaceFirst("(?s)([*?]|\\$\\{).*", "");
   }
 
-  private Optional<String> obstacle(Move move, Patterns patterns, Exact exact) {
+  private Optional<String> blockingReason(Move move, Patterns patterns, Exact exact) {
     KeyScope to = exact.to();
     Set<Right> needed = EnumSet.of(Right.READ, Right.WRITE, Right.DELETE);
-    needed.addAll(PolicyFindings.rights(patterns.statement(), Place.of(exact.from())));
+    needed.addAll(PolicyFindings.rights(patterns.statement(), ReviewTarget.of(exact.from())));
     if (move.leaveRights()) {
       return Optional.of("you chose to leave it");
     }
@@ -201,7 +202,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
         && !needed.stream().allMatch(right -> move.caller().may(right, to.bucket(), to.path()))) {
       return Optional.of("you don't have these permissions at the destination");
     }
-    return new Versions(catalog).isVacant(to)
+    return new UncheckedVersionLookup(catalog).isVacant(to)
         ? Optional.empty()
         : Optional.of("the destination already contains other files, or deleted ones");
   }
@@ -216,7 +217,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
     rewrite(
         move,
         (patterns, value, exact) -> {
-          if (obstacle(move, patterns, exact).isPresent()) {
+          if (blockingReason(move, patterns, exact).isPresent()) {
             return List.of(value);
           }
           return patterns.restricts() ? List.of(value, exact.moved()) : List.of(exact.moved());
@@ -233,7 +234,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
                   && !move.leaveRights()
                   && isWritable(exact)
                   && patterns.values().contains(exact.moved());
-          return followed && new Versions(catalog).isVacant(exact.from())
+          return followed && new UncheckedVersionLookup(catalog).isVacant(exact.from())
               ? List.of()
               : List.of(value);
         });
@@ -249,7 +250,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
       UnaryOperator<BucketAccess> change =
           access ->
               access.withPolicy(access.policy().map(it -> rewritten(move, bucket, it, rewrite)));
-      Versions.unlessMissing(() -> rules.latest(bucket).access())
+      UncheckedVersionLookup.unlessMissing(() -> rules.latest(bucket).access())
           .filter(access -> !change.apply(access).equals(access))
           .ifPresent(_ ->
               rules.change(

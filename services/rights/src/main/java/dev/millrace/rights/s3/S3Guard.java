@@ -23,7 +23,7 @@ import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ListRequest;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
@@ -69,7 +69,7 @@ public final class S3Guard implements S3Access {
   private final Audit audit;
   private final BucketEvents events;
   private final Clock clock;
-  private final WithheldCheck withheld;
+  private final DisabledCapabilityCheck withheld;
   private final ExpiringCache<String, Policy> keyPolicies;
   private final ExpiringCache<AttachedPolicies.OfAccount, Policy> accountPolicies;
   private volatile Dialect dialect = Dialect.AWS;
@@ -88,13 +88,13 @@ public final class S3Guard implements S3Access {
     this.rules = rules;
     this.audit = audit;
     this.clock = clock;
-    this.withheld = new WithheldCheck(accounts.withheld());
+    this.withheld = new DisabledCapabilityCheck(accounts.disabledCapabilities());
     this.accountPolicies = new ExpiringCache<>(clock);
     this.keyPolicies = new ExpiringCache<>(clock);
   }
 
   /// Sets the policy dialect of the buckets that this gateway creates.
-  public void speak(Dialect ofGateway) {
+  public void setPolicyDialect(Dialect ofGateway) {
     dialect = ofGateway;
   }
 
@@ -140,7 +140,7 @@ public final class S3Guard implements S3Access {
 
   @Override
   public boolean hasMinioDialect(BucketName bucket) {
-    return rules.of(bucket).asAtMinio();
+    return rules.of(bucket).usesMinioDialect();
   }
 
   @Override
@@ -207,16 +207,16 @@ public final class S3Guard implements S3Access {
 
   @Override
   public Millrace permit(Caller caller, Attempt attempt, Millrace earlier) {
-    return permitAfter(caller, attempt, (Permit) earlier);
+    return permitAfter(caller, attempt, (S3Permit) earlier);
   }
 
-  private Permit permitAfter(Caller caller, Attempt attempt, @Nullable Permit earlier) {
+  private S3Permit permitAfter(Caller caller, Attempt attempt, @Nullable S3Permit earlier) {
     Runnable destroyCheck = () -> withheld.require(caller, Capability.DESTROY);
-    return new Permit(attempt, backend(caller, attempt), rules, destroyCheck, earlier);
+    return new S3Permit(attempt, backend(caller, attempt), rules, destroyCheck, earlier);
   }
 
   /// Authorizes an attempt, and returns the backend that executes it. That backend must never
-  /// escape its [Permit].
+  /// escape its [S3Permit].
   private Millrace backend(Caller caller, Attempt attempt) {
     try {
       Millrace backend =
@@ -247,9 +247,9 @@ public final class S3Guard implements S3Access {
 
   private Millrace forNewBucket(Caller caller, Attempt attempt) {
     requireAccount(caller);
-    Decision decision = decision(caller, attempt, NO_RULES);
+    S3Authorization authorization = authorization(caller, attempt, NO_RULES);
     // Tools such as rclone create their bucket before each upload, and must be told that it exists.
-    if (decision.hasAnyRight() && rules.exists(attempt.bucket())) {
+    if (authorization.hasAnyRight() && rules.exists(attempt.bucket())) {
       return unchecked(caller);
     }
     if (caller.limit().isPresent() || !mayInNewBucket(caller, attempt)) {
@@ -274,10 +274,10 @@ public final class S3Guard implements S3Access {
   /// Any account may create a bucket, except that an account imported from MinIO needs a policy
   /// that allows it.
   private boolean mayInNewBucket(Caller caller, Attempt attempt) {
-    Decision decision = decision(caller, attempt, NO_RULES);
-    return decision.allowedByKeyPolicy()
-        && !decision.deniedByAccountPolicy()
-        && (!imported(caller) || decision.allowedByAccountPolicy());
+    S3Authorization authorization = authorization(caller, attempt, NO_RULES);
+    return authorization.allowedByKeyPolicy()
+        && !authorization.deniedByAccountPolicy()
+        && (!imported(caller) || authorization.allowedByAccountPolicy());
   }
 
   private static boolean asksForAcl(Attempt attempt) {
@@ -310,14 +310,14 @@ public final class S3Guard implements S3Access {
     if (attempt.action() == S3Action.DELETE_BUCKET) {
       findBuckets.run();
     }
-    Decision.Verdict verdict = decide(caller, attempt, rulesOf(attempt.bucket()));
+    S3Authorization.Verdict verdict = decide(caller, attempt, rulesOf(attempt.bucket()));
     Caller present = caller;
-    if (verdict == Decision.Verdict.DENIED) {
+    if (verdict == S3Authorization.Verdict.DENIED) {
       // The caller may have just made the bucket, or changed its policy, at another gateway.
       present = caller.signedIn() ? accounts.latestWithAccessKey(caller) : caller;
       verdict = decide(present, attempt, rules.latest(attempt.bucket()));
     }
-    if (verdict == Decision.Verdict.DENIED && isPlainRead(present, attempt)) {
+    if (verdict == S3Authorization.Verdict.DENIED && isPlainRead(present, attempt)) {
       var read =
           new Attempt(
               S3Action.GET_OBJECT,
@@ -350,21 +350,21 @@ public final class S3Guard implements S3Access {
     };
   }
 
-  private Decision.Verdict decide(Caller caller, Attempt attempt, AccessRules.Rules known) {
-    return decision(caller, attempt, known).verdict();
+  private S3Authorization.Verdict decide(Caller caller, Attempt attempt, AccessRules.Rules known) {
+    return authorization(caller, attempt, known).verdict();
   }
 
-  private Decision decision(Caller caller, Attempt attempt, AccessRules.Rules known) {
+  private S3Authorization authorization(Caller caller, Attempt attempt, AccessRules.Rules known) {
     Map<Attempt, Optional<ObjectDetails>> once = new HashMap<>();
-    return new Decision(
+    return new S3Authorization(
         caller,
         attempt,
         known,
         () -> once.computeIfAbsent(attempt, this::object),
-        new Decision.Bounds(
+        new S3Authorization.Bounds(
             caller.policy().map(json -> keyPolicies.get(json, Policy::ofKey)),
             accountPolicy(caller),
-            accounts.withheld()::publicAccessOff),
+            accounts.disabledCapabilities()::publicAccessOff),
         clock.currentMillis());
   }
 
@@ -394,9 +394,9 @@ public final class S3Guard implements S3Access {
               Optional.empty(),
               key ->
                   key.equals("s3:prefix") ? List.of(attempt.key()) : attempt.context().apply(key));
-      if (decide(caller, listing, rules.of(attempt.bucket())) == Decision.Verdict.ALLOWED
+      if (decide(caller, listing, rules.of(attempt.bucket())) == S3Authorization.Verdict.ALLOWED
           && object(attempt).isEmpty()) {
-        return Missing.object(attempt.bucket(), attempt.key());
+        return NotFoundErrors.object(attempt.bucket(), attempt.key());
       }
     }
     return denied();
@@ -433,7 +433,7 @@ public final class S3Guard implements S3Access {
     boolean withinLimit = caller.limit().map(it -> it.reaches(bucket)).orElse(true);
     return Stream.of(
             S3Action.LIST_ALL_MY_BUCKETS, S3Action.LIST_BUCKET, S3Action.GET_BUCKET_LOCATION)
-        .map(action -> decision(caller, onBucket(action, bucket, context), NO_RULES))
+        .map(action -> authorization(caller, onBucket(action, bucket, context), NO_RULES))
         .filter(it -> it.allowedByKeyPolicy() && !it.deniedByAccountPolicy())
         .anyMatch(it -> it.hasAnyRight() || (withinLimit && it.allowedByAccountPolicy()));
   }
@@ -460,8 +460,8 @@ public final class S3Guard implements S3Access {
 
   @Override
   public boolean owns(Caller caller, BucketName bucket) {
-    return Decision.owns(caller, bucket)
-        || decision(caller, onBucket(S3Action.CREATE_BUCKET, bucket, _ -> List.of()), NO_RULES)
+    return S3Authorization.owns(caller, bucket)
+        || authorization(caller, onBucket(S3Action.CREATE_BUCKET, bucket, _ -> List.of()), NO_RULES)
             .allowedByAccountPolicy();
   }
 
@@ -476,7 +476,7 @@ public final class S3Guard implements S3Access {
     UnaryOperator<BucketAccess> checked =
         before -> {
           BucketAccess after = change.apply(before);
-          withheld.ofChange(caller, bucket, before, after, rules.latest(bucket).asAtMinio());
+          withheld.ofChange(caller, bucket, before, after, rules.latest(bucket).usesMinioDialect());
           return after;
         };
     rules.change(bucket, checked, audit.entry(caller, action, bucket.value()));

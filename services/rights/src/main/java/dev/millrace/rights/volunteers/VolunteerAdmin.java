@@ -21,7 +21,7 @@ import dev.millrace.client.operation.VolunteerOperations.Volunteers;
 import dev.millrace.http.tls.Fingerprint;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.VolunteerId;
-import dev.millrace.model.task.Reputation;
+import dev.millrace.model.task.VolunteerReputation;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Records;
@@ -102,7 +102,7 @@ public final class VolunteerAdmin {
       requireFree(name);
       records.change(
           TOKENS.create(name, new Token(id, VolunteerRecords.hash(token), clock.currentMillis())),
-          REPUTATIONS.create(id, Reputation.NEW),
+          REPUTATIONS.create(id, VolunteerReputation.NEW),
           UncheckedJobs.HISTORIES.create(
               id, new UncheckedJobs.History(name, clock.currentMillis(), false, true)),
           audit.entry(caller, "add-volunteer", name));
@@ -144,7 +144,7 @@ public final class VolunteerAdmin {
                       name,
                       "no such volunteer: see 'millrace volunteers ls'"));
       String id = row.value().id();
-      Optional<Row<Reputation>> reputation = records.get(REPUTATIONS, id);
+      Optional<Row<VolunteerReputation>> reputation = records.get(REPUTATIONS, id);
       records.change(
           TOKENS.delete(row),
           reputation.map(REPUTATIONS::delete).orElse(REPUTATIONS.delete(id)),
@@ -172,7 +172,7 @@ public final class VolunteerAdmin {
   }
 
   private Volunteers list() {
-    Map<VolunteerId, Reputation> reputations = volunteers.reputations();
+    Map<VolunteerId, VolunteerReputation> reputations = volunteers.reputations();
     Map<VolunteerId, Row<Presence>> presences = volunteers.presences();
     List<Volunteer> all = new ArrayList<>();
     for (Row<Token> row : records.all(TOKENS, "")) {
@@ -180,7 +180,7 @@ public final class VolunteerAdmin {
       all.add(
           view(
               row,
-              reputations.getOrDefault(id, Reputation.NEW),
+              reputations.getOrDefault(id, VolunteerReputation.NEW),
               Optional.ofNullable(presences.get(id)).map(Row::value)));
     }
     return new Volunteers(
@@ -191,7 +191,8 @@ public final class VolunteerAdmin {
             .toList());
   }
 
-  private Volunteer view(Row<Token> token, Reputation reputation, Optional<Presence> presence) {
+  private Volunteer view(
+      Row<Token> token, VolunteerReputation reputation, Optional<Presence> presence) {
     State state =
         presence
             .filter(it -> clock.currentMillis() - it.connection().seenMillis() < STALE_MILLIS)

@@ -12,8 +12,8 @@ import dev.millrace.model.Sha256;
 import dev.millrace.model.VolunteerId;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.RecordChange;
-import dev.millrace.model.task.Reputation;
-import dev.millrace.model.task.Verdict;
+import dev.millrace.model.task.VolunteerReputation;
+import dev.millrace.model.task.VolunteerVerdict;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.VolunteerLedger;
 import dev.millrace.records.Kind;
@@ -67,8 +67,8 @@ public final class VolunteerRecords implements VolunteerLedger {
   public static final long PRESENCE_MILLIS = 60_000;
 
   static final Kind<Token> TOKENS = new Kind<>("volunteer", Token.class, Kind.Access.GRANTS);
-  static final Kind<Reputation> REPUTATIONS =
-      new Kind<>("job-volunteer", Reputation.class, Kind.Access.GRANTS);
+  static final Kind<VolunteerReputation> REPUTATIONS =
+      new Kind<>("job-volunteer", VolunteerReputation.class, Kind.Access.GRANTS);
   static final Kind<Allowed> BUCKETS =
       new Kind<>("job-volunteer-bucket", Allowed.class, Kind.Access.GRANTS);
   static final Kind<Presence> PRESENCES =
@@ -151,13 +151,13 @@ public final class VolunteerRecords implements VolunteerLedger {
   }
 
   @Override
-  public Map<VolunteerId, Reputation> record(List<Verdict> verdicts) {
+  public Map<VolunteerId, VolunteerReputation> record(List<VolunteerVerdict> verdicts) {
     return Records.retrying(() -> {
-      Map<VolunteerId, Reputation> all = new HashMap<>();
+      Map<VolunteerId, VolunteerReputation> all = new HashMap<>();
       List<RecordChange> changes = new ArrayList<>();
-      for (Row<Reputation> row : records.all(REPUTATIONS, "")) {
+      for (Row<VolunteerReputation> row : records.all(REPUTATIONS, "")) {
         VolunteerId id = VolunteerId.parse(row.key());
-        Reputation now = after(row.value(), id, verdicts);
+        VolunteerReputation now = after(row.value(), id, verdicts);
         all.put(id, now);
         if (!now.equals(row.value())) {
           changes.add(REPUTATIONS.replace(row, now));
@@ -173,9 +173,10 @@ public final class VolunteerRecords implements VolunteerLedger {
     });
   }
 
-  private static Reputation after(Reputation before, VolunteerId id, List<Verdict> verdicts) {
-    Reputation now = before;
-    for (Verdict verdict : verdicts) {
+  private static VolunteerReputation after(
+      VolunteerReputation before, VolunteerId id, List<VolunteerVerdict> verdicts) {
+    VolunteerReputation now = before;
+    for (VolunteerVerdict verdict : verdicts) {
       now = verdict.volunteer().equals(id) ? now.after(verdict.kind()) : now;
     }
     return now;
@@ -198,7 +199,7 @@ public final class VolunteerRecords implements VolunteerLedger {
 
   /// The histories of all volunteers that were ever suspended.
   List<Row<History>> suspended() {
-    Map<VolunteerId, Reputation> reputations = reputations();
+    Map<VolunteerId, VolunteerReputation> reputations = reputations();
     Map<String, Row<History>> known = histories();
     if (reputations.entrySet().stream()
         .filter(entry -> entry.getValue().suspended())
@@ -207,7 +208,7 @@ public final class VolunteerRecords implements VolunteerLedger {
     }
     for (Row<Token> token : records.all(TOKENS, "")) {
       String id = token.value().id();
-      if (reputations.getOrDefault(VolunteerId.parse(id), Reputation.NEW).suspended()
+      if (reputations.getOrDefault(VolunteerId.parse(id), VolunteerReputation.NEW).suspended()
           && !known.containsKey(id)) {
         records.change(suspension(token));
       }
@@ -231,7 +232,7 @@ public final class VolunteerRecords implements VolunteerLedger {
   }
 
   /// The reputations of all volunteers whose tokens are valid.
-  public Map<VolunteerId, Reputation> reputations() {
+  public Map<VolunteerId, VolunteerReputation> reputations() {
     return record(List.of());
   }
 

@@ -3,8 +3,8 @@
 ///
 /// Start with `VolunteerRecords`. `VolunteerAdmin` issues tokens and allows buckets, gateways
 /// authenticate volunteers and record their presence, and the balancer records its verdicts on
-/// their results. When a volunteer is suspended for a wrong result, `DoubtedResults` finds the
-/// files that contain its unverified output.
+/// their results. When a volunteer is suspended for a wrong result, `UnverifiedResultSearch` finds
+/// the files that contain its unverified output.
 @NullMarked
 package dev.millrace.rights.volunteers;
 

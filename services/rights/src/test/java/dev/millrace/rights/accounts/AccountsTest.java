@@ -64,7 +64,7 @@ import dev.millrace.rights.s3.AccessRules;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.SettableClock;
 import dev.millrace.testkit.TestKeys;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -111,7 +111,7 @@ final class AccountsTest {
                   AccountsTest.this::createBucket,
                   audit,
                   new Passwords(random),
-                  new Throttle(clock),
+                  new PasswordThrottle(clock),
                   keys,
                   clock,
                   random),
@@ -296,7 +296,7 @@ final class AccountsTest {
 
   @Test
   void guessesAtManyNamesOrFromManyAddressesAreLimitedToo() {
-    var throttle = new Throttle(clock);
+    var throttle = new PasswordThrottle(clock);
     IntStream.range(0, 100).forEach(i -> throttle.attempt("name" + i, "one", () -> false));
     assertThat(code(() -> throttle.attempt("next", "one", () -> true)))
         .isEqualTo(ErrorCode.TOO_MANY_REQUESTS);

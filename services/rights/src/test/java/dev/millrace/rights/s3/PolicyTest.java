@@ -61,15 +61,15 @@ final class PolicyTest {
             Optional.empty(),
             name -> name.equals("s3:prefix") ? List.of(key) : List.of());
     var rules = new AccessRules.Rules(BucketAccess.NONE, policy, Dialect.AWS);
-    return new Decision(
+    return new S3Authorization(
                 caller,
                 attempt,
                 rules,
                 Optional::empty,
-                new Decision.Bounds(Optional.empty(), Policy.NONE, () -> false),
+                new S3Authorization.Bounds(Optional.empty(), Policy.NONE, () -> false),
                 0)
             .verdict()
-        == Decision.Verdict.ALLOWED;
+        == S3Authorization.Verdict.ALLOWED;
   }
 
   @ParameterizedTest

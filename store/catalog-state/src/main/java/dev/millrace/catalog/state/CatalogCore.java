@@ -78,12 +78,12 @@ public final class CatalogCore {
     Overlay overlay = new Overlay(tables);
     EntryTime time = time(entry, overlay);
     var usage = new UsageCounter(overlay);
-    Replay replay = new Replay(overlay, entry.format(), usage);
+    RecordApplier applier = new RecordApplier(overlay, entry.format(), usage);
     if (entry.format() >= FeatureFormat.IDS
         && entry.format() > new Rows(overlay).last(Rows.Counter.FORMAT)) {
       overlay.put(Table.META, Rows.Counter.FORMAT.key(), Keys.number(entry.format()));
       if (entry.format() >= FeatureFormat.INDEXES) {
-        replay.indexJobs(); // A catalog with few jobs needs no further step.
+        applier.indexJobs(); // A catalog with few jobs needs no further step.
         usage.extend();
       }
       if (entry.format() >= FeatureFormat.RELEASE_05) {
@@ -96,7 +96,7 @@ public final class CatalogCore {
     for (int i = 0; i < entry.commands().size(); i++) {
       CatalogCommand<?> command = entry.commands().get(i);
       Supplier<Outcome> execution =
-          () -> execute(command, time, entry.format(), overlay, replay, usage);
+          () -> execute(command, time, entry.format(), overlay, applier, usage);
       outcomes.add(
           entry.ids().isEmpty()
               ? execution.get()
@@ -134,7 +134,7 @@ public final class CatalogCore {
       EntryTime time,
       int format,
       Overlay overlay,
-      Replay replay,
+      RecordApplier applier,
       UsageCounter usage) {
     if (command instanceof CatalogCommand.Fenced<?> fenced
         && fenced.epoch() != LeaseRows.epoch(overlay, Lease.BALANCER)) {
@@ -143,14 +143,14 @@ public final class CatalogCore {
     List<CatalogRecord> records = new ArrayList<>();
     Outcome outcome =
         outcome(() -> {
-          Object result = new Decider(overlay, time, format, records).decide(command);
+          Object result = new CommandDecider(overlay, time, format, records).decide(command);
           if (format < FeatureFormat.MOVES || !restores(command)) {
             usage.admit(records);
           }
           return result;
         });
     if (outcome instanceof Outcome.Executed) {
-      records.forEach(replay::replay);
+      records.forEach(applier::replay);
       if (format >= FeatureFormat.INDEXES) {
         FeedRows.append(overlay, command, records, time.millis());
       }

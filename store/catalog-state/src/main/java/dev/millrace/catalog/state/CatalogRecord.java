@@ -18,8 +18,8 @@ import dev.millrace.model.cluster.Lease;
 import dev.millrace.model.task.JobHistory;
 import java.util.List;
 
-/// One change that a command has decided on, which [Replay] writes into the tables. The record and
-/// the current tables together contain everything needed to apply it.
+/// One change that a command has decided on, which [RecordApplier] writes into the tables. The
+/// record and the current tables together contain everything needed to apply it.
 sealed interface CatalogRecord {
   /// A new bucket, which took the next id.
   record BucketMade(Bucket bucket) implements CatalogRecord {}

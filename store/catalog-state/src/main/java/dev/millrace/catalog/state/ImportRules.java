@@ -7,7 +7,7 @@ import dev.millrace.model.BucketSettings;
 import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.ImportOrder;
 import dev.millrace.model.ImportOrigin;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectLock;
@@ -124,7 +124,7 @@ record ImportRules(ObjectState state, long lockMillis) {
   private Done details(ObjectCommand.ImportDetails command) {
     Bucket bucket = state.bucket(command.ref().bucket());
     if (!(find(bucket, command.ref()) instanceof StoredVersion version)) {
-      throw Missing.version(command.ref());
+      throw NotFoundErrors.version(command.ref());
     }
     ObjectDetails before = version.stored().details();
     // Without an origin it is unknown who set each tag or lock, so nothing may be removed.
@@ -147,12 +147,14 @@ record ImportRules(ObjectState state, long lockMillis) {
   }
 
   private ObjectVersion find(Bucket bucket, ObjectRef ref) {
-    return state.find(bucket, ref.key(), ref.version()).orElseThrow(() -> Missing.version(ref));
+    return state
+        .find(bucket, ref.key(), ref.version())
+        .orElseThrow(() -> NotFoundErrors.version(ref));
   }
 
   private void requireCurrent(Bucket bucket, ObjectKey key, Optional<VersionId> expected) {
     if (!state.find(bucket, key, Optional.empty()).map(ObjectVersion::id).equals(expected)) {
-      throw Missing.changed(bucket.name(), key);
+      throw NotFoundErrors.changed(bucket.name(), key);
     }
   }
 

@@ -11,8 +11,8 @@ import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobState;
 import dev.millrace.model.JobVersions;
-import dev.millrace.model.Missing;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Overwrite;
@@ -39,9 +39,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Decides the commands that concern jobs. See [Decider].
+/// Decides the commands that concern jobs. See [CommandDecider].
 final class JobDecider {
-  private final Decider versions;
+  private final CommandDecider versions;
   private final Rows rows;
   private final long timeMillis;
   private final List<CatalogRecord> records;
@@ -58,7 +58,11 @@ final class JobDecider {
 
   /// @param format the format of the log entry
   JobDecider(
-      Decider versions, Rows rows, long timeMillis, int format, List<CatalogRecord> records) {
+      CommandDecider versions,
+      Rows rows,
+      long timeMillis,
+      int format,
+      List<CatalogRecord> records) {
     this.recordFiles = format >= FeatureFormat.FILES;
     this.keepHistories = format >= FeatureFormat.JOBS;
     this.dissolveKeys = format >= FeatureFormat.JOBS;
@@ -101,7 +105,7 @@ final class JobDecider {
     List<SourceRecords.Source> sources = new ArrayList<>();
     for (ObjectRef ref : accept.spec().inputs()) {
       StoredVersion input = input(ref);
-      List<ChunkId> chunks = Replay.chunks(input);
+      List<ChunkId> chunks = RecordApplier.chunks(input);
       if (!chunks.isEmpty()) {
         records.add(new CatalogRecord.InputHeld(job.id(), sources.size(), chunks));
       }
@@ -148,15 +152,15 @@ final class JobDecider {
   /// Whether a new job can reuse parts of an earlier result. That result must still exist, which
   /// guarantees that its chunks do.
   private boolean canTake(CatalogCommand.TakeOver takeOver) {
-    Optional<StoredVersion> answer = rows.stored(takeOver.answer());
-    if (answer.isEmpty()) {
+    Optional<StoredVersion> reply = rows.stored(takeOver.answer());
+    if (reply.isEmpty()) {
       return false;
     }
-    Set<ChunkId> there = new HashSet<>(Replay.chunks(answer.get()));
+    Set<ChunkId> there = new HashSet<>(RecordApplier.chunks(reply.get()));
     Set<Integer> tasks = new HashSet<>();
     return takeOver.results().stream()
         .allMatch(result ->
-            tasks.add(result.task()) && there.containsAll(Replay.chunks(result.output())));
+            tasks.add(result.task()) && there.containsAll(RecordApplier.chunks(result.output())));
   }
 
   private StoredVersion input(ObjectRef ref) {
@@ -166,7 +170,7 @@ final class JobDecider {
       return input;
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.NO_SUCH_KEY) {
-        throw Missing.version(ref);
+        throw NotFoundErrors.version(ref);
       }
       throw e;
     }
@@ -177,7 +181,7 @@ final class JobDecider {
     Set<TaskId> added = new HashSet<>();
     List<ChunkId> offered = new ArrayList<>();
     for (TaskResult result : command.results()) {
-      List<ChunkId> chunks = Replay.chunks(result.output());
+      List<ChunkId> chunks = RecordApplier.chunks(result.output());
       boolean stays = !command.replacing() && rows.hasTask(job.id(), result.id());
       if (job.state().ended() || stays || !added.add(result.id())) {
         offered.addAll(chunks);
@@ -242,14 +246,14 @@ final class JobDecider {
   }
 
   /// Records a job's result for reuse, if the job was accepted with a result key.
-  private void record(Job job, List<NodeId> nodes, RecordedResult.Answer answer) {
+  private void record(Job job, List<NodeId> nodes, RecordedResult.Location location) {
     Optional<Sha256> key = job.provenance().flatMap(Provenance::result);
     if (key.isPresent()) {
       Sha256 program = job.provenance().orElseThrow().program();
       records.add(
           new CatalogRecord.ResultRecorded(
               key.get(),
-              new RecordedResult(job.id(), job.spec().program(), program, nodes, answer)));
+              new RecordedResult(job.id(), job.spec().program(), program, nodes, location)));
     }
   }
 
@@ -263,7 +267,7 @@ final class JobDecider {
     Bucket bucket = rows.requireBucket(reuse.bucket());
     Optional<RecordedResult> recorded = rows.result(reuse.result());
     List<StoredVersion> sources =
-        recorded.map(result -> rows.versions(result.answer())).orElse(List.of());
+        recorded.map(result -> rows.versions(result.location())).orElse(List.of());
     if (recorded.isEmpty() || sources.isEmpty()) {
       return Optional.empty();
     }
@@ -292,13 +296,13 @@ final class JobDecider {
                     List.of(),
                     VolunteerWork.NONE,
                     List.of())));
-    RecordedResult.Answer answer =
-        switch (result.answer()) {
+    RecordedResult.Location location =
+        switch (result.location()) {
           case RecordedResult.One _ -> giveOne(bucket, sources.getFirst(), accepted, reuse);
           case RecordedResult.Many many -> giveFiles(bucket, sources, many, accepted, reuse);
         };
     Job job =
-        switch (answer) {
+        switch (location) {
           case RecordedResult.One _ ->
               published(accepted).succeeded(timeMillis, reuse.versionId(), result.nodes());
           case RecordedResult.Many _ ->
@@ -309,11 +313,11 @@ final class JobDecider {
         new CatalogRecord.ResultRecorded(
             reuse.result(),
             new RecordedResult(
-                result.job(), result.program(), result.programDigest(), result.nodes(), answer)));
+                result.job(), result.program(), result.programDigest(), result.nodes(), location)));
     return Optional.of(job);
   }
 
-  private RecordedResult.Answer giveOne(
+  private RecordedResult.Location giveOne(
       Bucket bucket, StoredVersion source, Job to, CatalogCommand.ReuseResult reuse) {
     StoredVersion version =
         versions.addVersion(
@@ -325,7 +329,7 @@ final class JobDecider {
     return new RecordedResult.One(ObjectRef.of(version));
   }
 
-  private RecordedResult.Answer giveFiles(
+  private RecordedResult.Location giveFiles(
       Bucket bucket,
       List<StoredVersion> sources,
       RecordedResult.Many recorded,

@@ -8,7 +8,7 @@ import dev.millrace.model.BucketSettings;
 import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.ImportOrigin;
 import dev.millrace.model.KeyScope;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ObjectVersion;
@@ -16,8 +16,8 @@ import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
-import dev.millrace.model.catalog.FormerName;
 import dev.millrace.model.catalog.KeyMove;
+import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.model.catalog.ObjectChecks;
 import dev.millrace.model.catalog.ObjectCommand;
 import java.util.ArrayList;
@@ -66,13 +66,13 @@ final class MoveRules {
   private ObjectVersion requireExpected(KeyMove key, Optional<ObjectVersion> newest) {
     return newest
         .filter(it -> it.id().equals(key.newest()))
-        .orElseThrow(() -> Missing.changed(source.name(), key.from()));
+        .orElseThrow(() -> NotFoundErrors.changed(source.name(), key.from()));
   }
 
   private Runnable check(KeyMove.Current key) {
     ObjectVersion newest = requireExpected(key, state.find(source, key.from(), Optional.empty()));
     if (!(newest instanceof StoredVersion file)) {
-      throw Missing.deleted(ObjectRef.of(newest), newest.id());
+      throw NotFoundErrors.deleted(ObjectRef.of(newest), newest.id());
     }
     Stored stored =
         new CatalogCommand.CopyVersion(
@@ -87,7 +87,7 @@ final class MoveRules {
       long sequence = state.add(target, key.to(), key.copy(), stored).sequence();
       var _ = state.mark(source, key.from(), key.marker());
       state.note(
-          new FormerName(
+          new MoveRecord(
               from(key),
               to(key),
               state.timeMillis(),
@@ -109,7 +109,7 @@ final class MoveRules {
     Optional<VersionId> file = there.filter(StoredVersion.class::isInstance).map(ObjectVersion::id);
     Optional<VersionId> replaced = live ? file : Optional.empty();
     if (!replaced.equals(key.replaced().map(KeyMove.Replaced::current))) {
-      throw Missing.changed(target.name(), key.to());
+      throw NotFoundErrors.changed(target.name(), key.to());
     }
     List<ObjectVersion> above = !live && file.isPresent() ? history(target, key.to()) : List.of();
     // A key has at most one null version, and the delete marker of a replaced file may become that
@@ -137,12 +137,12 @@ final class MoveRules {
       moved.add(renamed(before, key.to(), isNull));
       state.move(source, before, moved.getLast());
     }
-    for (int first = 0; first < moved.size(); first += FormerName.VERSIONS) {
+    for (int first = 0; first < moved.size(); first += MoveRecord.VERSIONS) {
       List<ObjectVersion> part =
-          moved.subList(first, Math.min(moved.size(), first + FormerName.VERSIONS)).reversed();
+          moved.subList(first, Math.min(moved.size(), first + MoveRecord.VERSIONS)).reversed();
       List<VersionId> ids = part.stream().map(ObjectVersion::id).toList();
       state.note(
-          new FormerName(
+          new MoveRecord(
               from(key),
               to(key),
               state.timeMillis(),

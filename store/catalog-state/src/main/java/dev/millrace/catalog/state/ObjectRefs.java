@@ -3,7 +3,7 @@ package dev.millrace.catalog.state;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
@@ -29,11 +29,11 @@ final class ObjectRefs {
     Bucket bucket = rows.requireBucket(ref.bucket());
     if (ref.version().isPresent()) {
       return rows.version(bucket, ref.key(), ref.version().get())
-          .orElseThrow(() -> Missing.version(ref));
+          .orElseThrow(() -> NotFoundErrors.version(ref));
     }
     ListingRow current =
         rows.current(bucket.id(), ref.key().utf8())
-            .orElseThrow(() -> Missing.object(ref.bucket(), ref.key().value()));
+            .orElseThrow(() -> NotFoundErrors.object(ref.bucket(), ref.key().value()));
     return rows.version(ref.bucket(), ref.key(), bucket.id(), current.sequence());
   }
 

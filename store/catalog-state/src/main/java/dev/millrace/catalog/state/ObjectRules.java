@@ -8,7 +8,7 @@ import dev.millrace.model.BucketSettings;
 import dev.millrace.model.Content;
 import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.Manifest;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectLock;
 import dev.millrace.model.ObjectRef;
@@ -99,7 +99,7 @@ final class ObjectRules {
       Optional<ObjectVersion> current =
           state.find(bucket, put.key(), Optional.empty()).filter(StoredVersion.class::isInstance);
       if (current.isEmpty() && put.condition().needsVersion()) {
-        throw Missing.object(put.bucket(), put.key().value());
+        throw NotFoundErrors.object(put.bucket(), put.key().value());
       }
       current.ifPresent(version -> require(put.condition(), version));
     }
@@ -160,12 +160,12 @@ final class ObjectRules {
             .find(bucket, ref.key(), ref.version())
             .orElseThrow(() ->
                 ref.version().isPresent()
-                    ? Missing.version(ref)
-                    : Missing.object(ref.bucket(), ref.key().value()));
+                    ? NotFoundErrors.version(ref)
+                    : NotFoundErrors.object(ref.bucket(), ref.key().value()));
     if (version instanceof StoredVersion stored) {
       return stored;
     }
-    throw Missing.deleted(ref, version.id());
+    throw NotFoundErrors.deleted(ref, version.id());
   }
 
   private static void require(ObjectCondition condition, ObjectVersion version) {

@@ -11,7 +11,7 @@ import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
-import dev.millrace.model.catalog.FormerName;
+import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.wire.catalog.RowCodec;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,8 @@ import java.util.Optional;
 
 /// The interface through which [ObjectRules] reads and changes the tables. Changes aren't applied
 /// directly, but are collected as records.
-record ObjectState(Decider versions, Rows rows, long timeMillis, List<CatalogRecord> records) {
+record ObjectState(
+    CommandDecider versions, Rows rows, long timeMillis, List<CatalogRecord> records) {
   /// Returns a bucket. Fails with NO_SUCH_BUCKET.
   Bucket bucket(BucketName name) {
     return rows.requireBucket(name);
@@ -85,8 +86,8 @@ record ObjectState(Decider versions, Rows rows, long timeMillis, List<CatalogRec
     records.add(new CatalogRecord.MoveAnnounced(before, after));
   }
 
-  void note(FormerName name) {
-    records.add(new CatalogRecord.RecordsChanged(name.creation()));
+  void note(MoveRecord move) {
+    records.add(new CatalogRecord.RecordsChanged(move.creation()));
   }
 
   /// Returns up to `limit` of a key's versions and delete markers, newest first.

@@ -41,7 +41,7 @@ public final class Queries {
   ///
   /// @throws dev.millrace.base.MillraceException as documented by the query
   @SuppressWarnings("unchecked") // each case returns its query's result type
-  public <R> R answer(CatalogQuery<R> query) {
+  public <R> R execute(CatalogQuery<R> query) {
     return (R)
         switch (query) {
           case CatalogQuery.GetBucket get -> rows.requireBucket(get.name());
@@ -79,8 +79,8 @@ public final class Queries {
           case CatalogQuery.GetTasks get -> tasks(get);
           case CatalogQuery.FindResult find ->
               rows.result(find.result())
-                  .filter(result -> !rows.versions(result.answer()).isEmpty());
-          case CatalogQuery.FindKin find -> kin(find);
+                  .filter(result -> !rows.versions(result.location()).isEmpty());
+          case CatalogQuery.FindReusableJobs find -> reusableJobs(find);
           case CatalogQuery.FindAcls find -> withAcls(find);
           case CatalogQuery.FindJobFile find -> fileOf(find.job());
           case CatalogQuery.JobsInUse used -> used(used.jobs());
@@ -160,14 +160,14 @@ public final class Queries {
     return page(rows.view().range(Table.TASKS, range), first, RowCodec::task);
   }
 
-  private Page<CatalogQuery.Kin> kin(CatalogQuery.FindKin find) {
-    Page.Filler<CatalogQuery.Kin> page = new Page.Filler<>();
-    for (JobId id : rows.kin(find.kin())) {
-      Optional<CatalogQuery.Kin> kin =
+  private Page<CatalogQuery.ReusableJob> reusableJobs(CatalogQuery.FindReusableJobs find) {
+    Page.Filler<CatalogQuery.ReusableJob> page = new Page.Filler<>();
+    for (JobId id : rows.reusableJobs(find.kin())) {
+      Optional<CatalogQuery.ReusableJob> reusable =
           find.before().isEmpty() || id.compareTo(find.before().get()) < 0
-              ? kin(id)
+              ? reusableJobs(id)
               : Optional.empty();
-      if (kin.isPresent() && !page.add(kin.get(), sizeBytes(kin.get()))) {
+      if (reusable.isPresent() && !page.add(reusable.get(), sizeBytes(reusable.get()))) {
         return page.full();
       }
     }
@@ -176,19 +176,19 @@ public final class Queries {
 
   /// Returns a job with its result and reusable parts, or empty if the output of its pieces no
   /// longer exists.
-  private Optional<CatalogQuery.Kin> kin(JobId id) {
+  private Optional<CatalogQuery.ReusableJob> reusableJobs(JobId id) {
     Job job = rows.requireJob(id).withoutInputs();
     AnswerParts parts = rows.parts(id).orElseThrow();
-    ObjectRef answer =
+    ObjectRef result =
         new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output());
-    return rows.stored(parts.apart().orElse(answer))
-        .map(version -> new CatalogQuery.Kin(job, version, parts));
+    return rows.stored(parts.apart().orElse(result))
+        .map(version -> new CatalogQuery.ReusableJob(job, version, parts));
   }
 
-  private static long sizeBytes(CatalogQuery.Kin kin) {
-    return (long) RowCodec.message(kin.job()).getSerializedSize()
-        + RowCodec.message(kin.answer()).getSerializedSize()
-        + ProvenanceCodec.message(kin.parts()).getSerializedSize();
+  private static long sizeBytes(CatalogQuery.ReusableJob reusable) {
+    return (long) RowCodec.message(reusable.job()).getSerializedSize()
+        + RowCodec.message(reusable.answer()).getSerializedSize()
+        + ProvenanceCodec.message(reusable.parts()).getSerializedSize();
   }
 
   private Set<JobId> used(List<JobId> jobs) {

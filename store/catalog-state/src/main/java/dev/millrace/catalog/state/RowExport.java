@@ -34,7 +34,7 @@ public final class RowExport {
     forEach(
         Table.VERSIONS,
         Keys.number(copies),
-        row -> chunksOfCopies.addAll(Replay.chunks(row.version(BucketName.CATALOG))));
+        row -> chunksOfCopies.addAll(RecordApplier.chunks(row.version(BucketName.CATALOG))));
   }
 
   /// Exports the rows that aren't versions.

@@ -42,8 +42,8 @@ public final class RowImport {
       row.bucket().ifPresent(bucket -> buckets.add(bucket.id()));
       List<ChunkId> named =
           switch (row.table()) {
-            case VERSIONS -> Replay.chunks(index(row, changes));
-            case TASKS -> Replay.chunks(RowCodec.task(row.value()).output());
+            case VERSIONS -> RecordApplier.chunks(index(row, changes));
+            case TASKS -> RecordApplier.chunks(RowCodec.task(row.value()).output());
             case HELD -> RowCodec.held(row.value());
             default -> List.of();
           };

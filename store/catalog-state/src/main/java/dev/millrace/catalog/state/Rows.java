@@ -16,7 +16,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
-import dev.millrace.model.Missing;
+import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ObjectVersion;
@@ -128,7 +128,7 @@ final class Rows {
         }
       }
     }
-    return Missing.bucket(name, others);
+    return NotFoundErrors.bucket(name, others);
   }
 
   long last(Counter counter) {
@@ -303,7 +303,7 @@ final class Rows {
 
   /// @throws MillraceException NO_SUCH_JOB
   Job requireJob(JobId id) {
-    return job(id).orElseThrow(() -> Missing.job(id));
+    return job(id).orElseThrow(() -> NotFoundErrors.job(id));
   }
 
   /// Returns the result recorded under a key, whether or not its versions still exist.
@@ -313,8 +313,8 @@ final class Rows {
   }
 
   /// Returns the versions of a recorded result, or an empty list if any of them no longer exists.
-  List<StoredVersion> versions(RecordedResult.Answer answer) {
-    return switch (answer) {
+  List<StoredVersion> versions(RecordedResult.Location location) {
+    return switch (location) {
       case RecordedResult.One one -> stored(one.version()).stream().toList();
       case RecordedResult.Many many -> {
         List<StoredVersion> files = new ArrayList<>(many.versions().size());
@@ -353,7 +353,7 @@ final class Rows {
   }
 
   /// Returns the jobs with the given kin digest whose parts are kept for reuse, newest first.
-  List<JobId> kin(Sha256 kin) {
+  List<JobId> reusableJobs(Sha256 kin) {
     List<JobId> jobs = new ArrayList<>();
     byte[] prefix = kin.value().toArray();
     try (CatalogView.RowCursor rows = view.range(Table.KIN, prefix)) {

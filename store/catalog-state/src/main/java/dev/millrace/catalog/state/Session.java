@@ -12,19 +12,19 @@ import java.util.TreeMap;
 
 /// Remembers the outcomes of the commands that one process may still resend. Not thread-safe.
 final class Session {
-  private final NavigableMap<Long, ShortResult> executed = new TreeMap<>();
+  private final NavigableMap<Long, CompactResult> executed = new TreeMap<>();
   private final NavigableMap<Long, Outcome.Refused> refused = new TreeMap<>();
-  private long unanswered = 1;
+  private long lowestPending = 1;
 
   static Session read(byte[] row) {
     Session session = new Session();
     try {
       SessionRow message = SessionRow.parseFrom(row);
-      session.unanswered = message.getUnanswered();
+      session.lowestPending = message.getUnanswered();
       for (int i = 0; i < message.getExecutedCount(); i++) {
         session.executed.put(
-            session.unanswered + message.getExecuted(i),
-            new ShortResult(message.getResultNumber(i), message.getResultMillis(i)));
+            session.lowestPending + message.getExecuted(i),
+            new CompactResult(message.getResultNumber(i), message.getResultMillis(i)));
       }
       for (SessionRow.Refused refusal : message.getRefusedList()) {
         session.refused.put(
@@ -44,10 +44,10 @@ final class Session {
   }
 
   byte[] write() {
-    SessionRow.Builder message = SessionRow.newBuilder().setUnanswered(unanswered);
+    SessionRow.Builder message = SessionRow.newBuilder().setUnanswered(lowestPending);
     executed.forEach((number, result) ->
         message
-            .addExecuted((int) (number - unanswered))
+            .addExecuted((int) (number - lowestPending))
             .addResultNumber(result.number())
             .addResultMillis(result.millis()));
     for (Map.Entry<Long, Outcome.Refused> refusal : refused.entrySet()) {
@@ -62,19 +62,19 @@ final class Session {
   }
 
   /// Forgets the commands below a number, which the sender will never resend.
-  void answeredBelow(long number) {
-    if (number > unanswered) {
-      unanswered = number;
+  void forgetBelow(long number) {
+    if (number > lowestPending) {
+      lowestPending = number;
       executed.headMap(number).clear();
       refused.headMap(number).clear();
     }
   }
 
   boolean isForgotten(long number) {
-    return number < unanswered;
+    return number < lowestPending;
   }
 
-  Optional<ShortResult> executed(long number) {
+  Optional<CompactResult> executed(long number) {
     return Optional.ofNullable(executed.get(number));
   }
 
@@ -84,7 +84,7 @@ final class Session {
 
   void note(long number, Outcome outcome) {
     switch (outcome) {
-      case Outcome.Executed done -> executed.put(number, ShortResult.of(done.result()));
+      case Outcome.Executed done -> executed.put(number, CompactResult.of(done.result()));
       case Outcome.Refused refusal -> refused.put(number, refusal);
     }
   }

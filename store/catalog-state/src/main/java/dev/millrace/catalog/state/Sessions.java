@@ -41,11 +41,11 @@ final class Sessions {
       return unknown("session " + id.session());
     }
     Session session = found.get();
-    session.answeredBelow(id.unanswered());
+    session.forgetBelow(id.unanswered());
     if (session.isForgotten(id.number())) {
       return unknown("command " + id.number() + " of session " + id.session());
     }
-    Optional<ShortResult> executed = session.executed(id.number());
+    Optional<CompactResult> executed = session.executed(id.number());
     if (executed.isPresent()) {
       return CatalogCore.outcome(() -> executed.get().of(command, rows));
     }

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 
 /// Decides the files and the final job record of one [PublishStep] command. See decision 255.
 final class StepCommit {
-  private final Decider versions;
+  private final CommandDecider versions;
   private final Rows rows;
   private final List<CatalogRecord> records;
   private final Job job;
@@ -52,7 +52,11 @@ final class StepCommit {
   private long idsTaken;
 
   StepCommit(
-      Decider versions, Rows rows, List<CatalogRecord> records, Job job, PublishStep command) {
+      CommandDecider versions,
+      Rows rows,
+      List<CatalogRecord> records,
+      Job job,
+      PublishStep command) {
     this.versions = versions;
     this.rows = rows;
     this.records = records;

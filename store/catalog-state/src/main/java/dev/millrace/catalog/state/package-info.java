@@ -2,11 +2,11 @@
 /// randomness, so every replica reaches the same state.
 ///
 /// Start with `CatalogCore`, which executes one log entry at a time. For each command, `Sessions`
-/// filters out duplicates, `Decider` reads the tables and yields `CatalogRecord`s or refuses, and
-/// `Replay` applies those records to an `Overlay`. The whole entry is then written atomically to
-/// the `CatalogTables`. `Queries` serves reads, and `Table` and `Keys` describe the layout. Any
-/// change in behaviour must depend on the entry's feature format, so that old entries replay
-/// exactly as before.
+/// filters out duplicates, `CommandDecider` reads the tables and yields `CatalogRecord`s or
+/// refuses, and `RecordApplier` applies those records to an `Overlay`. The whole entry is then
+/// written atomically to the `CatalogTables`. `Queries` serves reads, and `Table` and `Keys`
+/// describe the layout. Any change in behaviour must depend on the entry's feature format, so that
+/// old entries replay exactly as before.
 @NullMarked
 package dev.millrace.catalog.state;
 

@@ -76,7 +76,7 @@ abstract class AbstractResultsTest {
   }
 
   <R> R ask(CatalogQuery<R> query) {
-    return new Queries(tables).answer(query);
+    return new Queries(tables).execute(query);
   }
 
   void makeBuckets() {

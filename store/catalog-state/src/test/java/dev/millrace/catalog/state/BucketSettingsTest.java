@@ -110,7 +110,7 @@ final class BucketSettingsTest {
 
   private List<Long> garbage() {
     return new Queries(tables)
-        .answer(new CatalogQuery.ListGarbage(Optional.empty(), 10)).stream()
+        .execute(new CatalogQuery.ListGarbage(Optional.empty(), 10)).stream()
             .map(ChunkId::local)
             .toList();
   }

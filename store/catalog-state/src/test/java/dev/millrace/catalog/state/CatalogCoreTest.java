@@ -211,7 +211,7 @@ final class CatalogCoreTest {
 
   private Optional<ObjectVersion> find(ObjectRef ref) {
     try {
-      return Optional.of(new Queries(tables).answer(new CatalogQuery.GetVersion(ref)));
+      return Optional.of(new Queries(tables).execute(new CatalogQuery.GetVersion(ref)));
     } catch (MillraceException e) {
       assertThat(e.code()).isIn(ErrorCode.NO_SUCH_BUCKET, ErrorCode.NO_SUCH_KEY);
       return Optional.empty();
@@ -309,7 +309,7 @@ final class CatalogCoreTest {
     List<String> prefixes = new ArrayList<>();
     ListRequest request = first;
     while (true) {
-      ListPage page = new Queries(tables).answer(new CatalogQuery.ListObjects(request));
+      ListPage page = new Queries(tables).execute(new CatalogQuery.ListObjects(request));
       entries.addAll(page.entries());
       prefixes.addAll(page.commonPrefixes());
       int size = page.entries().size() + page.commonPrefixes().size();
@@ -385,7 +385,7 @@ final class CatalogCoreTest {
     ListRequest request = new ListRequest(bucket, "", "", true, Optional.empty(), 2);
     Set<VersionId> seen = new LinkedHashSet<>();
     while (true) {
-      ListPage page = new Queries(tables).answer(new CatalogQuery.ListObjects(request));
+      ListPage page = new Queries(tables).execute(new CatalogQuery.ListObjects(request));
       for (Listed listed : page.entries()) {
         seen.add(listed.version());
         run(new CatalogCommand.DestroyVersion(bucket, key, listed.version()), 9);

@@ -62,7 +62,7 @@ public final class Invariants {
         assertThat(version.sequence()).isEqualTo(Keys.sequenceOfVersion(rows.key()));
         assertThat(sequences.add(version.sequence())).as("%s", version).isTrue();
         newest.putIfAbsent(Keys.object(Keys.number(rows.key()), key), version);
-        count(named, Replay.chunks(version));
+        count(named, RecordApplier.chunks(version));
         aliases += Keys.alias(0, version).isPresent() ? 1 : 0;
         assertThat(new Rows(view).place(version.id()).orElseThrow().sequence())
             .isEqualTo(version.sequence());
@@ -72,7 +72,7 @@ public final class Invariants {
     assertThat(size(view, Table.VERSION_IDS)).isEqualTo(versions + aliases);
     try (CatalogView.RowCursor rows = view.rows(Table.TASKS)) {
       for (rows.seek(new byte[0]); rows.valid(); rows.next()) {
-        count(named, Replay.chunks(RowCodec.task(rows.value()).output()));
+        count(named, RecordApplier.chunks(RowCodec.task(rows.value()).output()));
       }
     }
     try (CatalogView.RowCursor rows = view.rows(Table.HELD)) {
@@ -89,8 +89,9 @@ public final class Invariants {
   /// Complete totals say the same as the tables of versions and objects.
   private static void checkUsage(CatalogView view) {
     Queries queries = new Queries(view);
-    var records = new QuotaRecords(queries::answer);
-    for (Bucket bucket : queries.answer(new CatalogQuery.ListBuckets(Optional.empty())).entries()) {
+    var records = new QuotaRecords(queries::execute);
+    for (Bucket bucket :
+        queries.execute(new CatalogQuery.ListBuckets(Optional.empty())).entries()) {
       if (records.counted() && !bucket.name().system()) {
         StorageUse counted = records.use(QuotaScope.of(bucket.name()));
         LongSummaryStatistics all = sizes(view, Table.VERSIONS, bucket);
@@ -120,7 +121,7 @@ public final class Invariants {
   /// A complete index says the same as the table of jobs.
   private static void checkJobIndex(CatalogView view) {
     Queries queries = new Queries(view);
-    if (queries.answer(new CatalogQuery.CountJobs(Optional.empty())).isEmpty()) {
+    if (queries.execute(new CatalogQuery.CountJobs(Optional.empty())).isEmpty()) {
       return;
     }
     List<Job> all = jobs(view, before -> new CatalogQuery.ListJobs(before, 100));
@@ -133,7 +134,7 @@ public final class Invariants {
         assertThat(jobs(view, before -> new CatalogQuery.FindJobs(filter, before, 7)))
             .isEqualTo(selected);
         if (!filter.unfinished()) {
-          assertThat(queries.answer(new CatalogQuery.CountJobs(owner)))
+          assertThat(queries.execute(new CatalogQuery.CountJobs(owner)))
               .contains(JobCounts.count(selected.stream().map(Job::state)));
         }
       }
@@ -147,7 +148,7 @@ public final class Invariants {
 
   private static List<Job> jobs(
       CatalogView view, Function<Optional<JobId>, CatalogQuery<Page<Job>>> query) {
-    return Page.<Job>stream(last -> new Queries(view).answer(query.apply(last.map(Job::id))))
+    return Page.<Job>stream(last -> new Queries(view).execute(query.apply(last.map(Job::id))))
         .toList();
   }
 
@@ -213,7 +214,7 @@ public final class Invariants {
     assertThat(kin.values()).allMatch(count -> count <= CatalogCommand.PublishJob.KEPT_KIN);
     assertThat(size(view, Table.KIN)).isEqualTo(parts);
     for (Sha256 key : kin.keySet()) {
-      for (JobId id : rows.kin(key)) {
+      for (JobId id : rows.reusableJobs(key)) {
         assertThat(rows.job(id)).isPresent();
         assertThat(rows.parts(id).orElseThrow().kin()).isEqualTo(key);
       }

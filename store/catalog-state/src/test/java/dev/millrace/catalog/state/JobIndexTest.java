@@ -108,7 +108,7 @@ final class JobIndexTest extends AbstractResultsTest {
                 };
               }
             })
-        .answer(query);
+        .execute(query);
   }
 
   private List<JobId> found(CatalogQuery<Page<Job>> query) {

@@ -25,9 +25,9 @@ import dev.millrace.model.WrappedKey;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.FeedEntry;
-import dev.millrace.model.catalog.FormerName;
 import dev.millrace.model.catalog.HistoryGap;
 import dev.millrace.model.catalog.KeyMove;
+import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.catalog.RecordChange;
@@ -84,14 +84,14 @@ final class MoveTest {
     assertThat(ids("keeps/")).isEqualTo(ids("keeps/c")).containsExactly(last, marker, first);
     assertThat(history("keeps/c")).map(Listed::createdMillis).isEqualTo(dates);
     assertThat(garbage()).isEmpty();
-    FormerName left = FormerName.leaving(this::ask, name("keeps/a")).findFirst().orElseThrow();
+    MoveRecord left = MoveRecord.movesFrom(this::ask, name("keeps/a")).findFirst().orElseThrow();
     assertThat(left.versions()).containsExactly(last, marker, first);
-    assertThat(FormerName.arriving(this::ask, name("keeps/b"))).containsExactly(left);
+    assertThat(MoveRecord.arriving(this::ask, name("keeps/b"))).containsExactly(left);
 
     run(move("keeps/c", "keeps/a"));
     run(move("keeps/a", "keeps/d"));
     var old = new ObjectRef(new BucketName(KEEPS), key("keeps/a"), Optional.of(first));
-    assertThat(FormerName.present(this::ask, old).key()).isEqualTo(key("keeps/d"));
+    assertThat(MoveRecord.present(this::ask, old).key()).isEqualTo(key("keeps/d"));
   }
 
   @Test
@@ -123,15 +123,15 @@ final class MoveTest {
   @Test
   void theRecordOfAFormerNameHasItsLayout() {
     var id = new VersionId(new Id128(5, 6));
-    var name = new FormerName(name("aaa/x"), name("bbb/y"), 3, 4, List.of(id), Optional.of(id));
-    RecordChange change = name.creation().getFirst();
+    var move = new MoveRecord(name("aaa/x"), name("bbb/y"), 3, 4, List.of(id), Optional.of(id));
+    RecordChange change = move.creation().getFirst();
     assertThat(change.key()).isEqualTo("aaa/x\0" + "0000000000000004");
     assertThat(HexFormat.of().formatHex(change.value().orElseThrow().toArray()))
         .isEqualTo(
             "0003616161000178000362626200017900000000000000030000000000000004"
                 + "01"
                 + "00000000000000050000000000000006".repeat(2));
-    assertThat(FormerName.decode(change.value().orElseThrow())).isEqualTo(name);
+    assertThat(MoveRecord.decode(change.value().orElseThrow())).isEqualTo(move);
   }
 
   @Test
@@ -237,8 +237,8 @@ final class MoveTest {
     run(move);
     assertThat(ids("keeps/")).containsExactly(current.marker(), source);
     assertThat(ids("plain/")).containsExactly(current.copy());
-    assertThat(FormerName.leaving(this::ask, name("keeps/")))
-        .map(FormerName::copy)
+    assertThat(MoveRecord.movesFrom(this::ask, name("keeps/")))
+        .map(MoveRecord::copy)
         .containsExactly(Optional.of(current.copy()));
   }
 
@@ -300,7 +300,7 @@ final class MoveTest {
   }
 
   private <R> R ask(CatalogQuery<R> query) {
-    return new Queries(tables).answer(query);
+    return new Queries(tables).execute(query);
   }
 
   private void run(CatalogCommand<?> command) {

@@ -96,8 +96,8 @@ final class PublishedFilesTest {
         .isInstanceOfSatisfying(
             Outcome.Refused.class,
             refused -> assertThat(refused.code()).isEqualTo(ErrorCode.CHUNK_GONE));
-    assertThat(new Queries(tables).answer(list).entries()).isEmpty();
-    assertThat(new Queries(tables).answer(new CatalogQuery.GetJob(job)).state())
+    assertThat(new Queries(tables).execute(list).entries()).isEmpty();
+    assertThat(new Queries(tables).execute(new CatalogQuery.GetJob(job)).state())
         .isEqualTo(JobState.ACCEPTED);
 
     CatalogCommand.PublishedFile other =
@@ -105,7 +105,7 @@ final class PublishedFilesTest {
             new ObjectKey("out/b"), version(3), chunk(new ChunkId(1, 3)));
     assertThat(run(TestCommands.publishFiles(job, List.of(other, good)), 5))
         .isInstanceOf(Outcome.Executed.class);
-    assertThat(new Queries(tables).answer(list).entries())
+    assertThat(new Queries(tables).execute(list).entries())
         .extracting(entry -> entry.key().value())
         .containsExactly("out/a", "out/b");
     Invariants.check(tables);
@@ -138,7 +138,7 @@ final class PublishedFilesTest {
                 new CatalogCommand.PublishedFile(
                     new ObjectKey("out/a"), version(1), chunk(named)))),
         3);
-    assertThat(new Queries(tables).answer(new CatalogQuery.ListGarbage(Optional.empty(), 10)))
+    assertThat(new Queries(tables).execute(new CatalogQuery.ListGarbage(Optional.empty(), 10)))
         .containsExactly(unnamed);
     Invariants.check(tables);
   }

@@ -50,11 +50,11 @@ final class RandomResultsTest extends AbstractResultsTest {
         default -> run(command);
       }
       Sha256 digest = digest(40 + random.nextInt(2));
-      for (CatalogQuery.Kin kin :
-          ask(new CatalogQuery.FindKin(digest, Optional.empty())).entries()) {
-        assertThat(kin.parts().kin()).isEqualTo(digest);
-        assertThat(ask(new CatalogQuery.GetVersion(ObjectRef.of(kin.answer()))))
-            .isEqualTo(kin.answer());
+      for (CatalogQuery.ReusableJob reusable :
+          ask(new CatalogQuery.FindReusableJobs(digest, Optional.empty())).entries()) {
+        assertThat(reusable.parts().kin()).isEqualTo(digest);
+        assertThat(ask(new CatalogQuery.GetVersion(ObjectRef.of(reusable.answer()))))
+            .isEqualTo(reusable.answer());
       }
       if (i % 50 == 0) {
         Invariants.check(tables);

@@ -120,7 +120,7 @@ final class ResultsTest extends AbstractResultsTest {
     StoredVersion given =
         (StoredVersion)
             ask(new CatalogQuery.GetVersion(ObjectRef.current(OTHER, new ObjectKey("copy"))));
-    assertThat(ask(new CatalogQuery.FindResult(KEY)).orElseThrow().answer())
+    assertThat(ask(new CatalogQuery.FindResult(KEY)).orElseThrow().location())
         .isEqualTo(new RecordedResult.One(ObjectRef.of(given)));
     destroy(given);
     assertNoResult();

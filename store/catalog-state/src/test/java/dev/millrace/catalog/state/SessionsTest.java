@@ -61,7 +61,7 @@ final class SessionsTest {
 
   private int buckets() {
     return new Queries(tables)
-        .answer(new dev.millrace.model.catalog.CatalogQuery.ListBuckets(Optional.empty()))
+        .execute(new dev.millrace.model.catalog.CatalogQuery.ListBuckets(Optional.empty()))
         .entries()
         .size();
   }

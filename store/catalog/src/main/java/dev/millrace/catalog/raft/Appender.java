@@ -38,11 +38,11 @@ final class Appender extends GrpcLogAppender {
   @Override
   public long getHeartbeatWaitTimeMs() {
     triggerAwaitedHeartbeat();
-    long sinceAnswer = getFollower().getLastRpcResponseTime().elapsedTimeMs();
+    long sinceResponse = getFollower().getLastRpcResponseTime().elapsedTimeMs();
     long sinceHeartbeat = getFollower().getLastHeartbeatSendTime().elapsedTimeMs();
     return Math.min(
         super.getHeartbeatWaitTimeMs(),
-        Math.max(timeoutMillis / 2 - sinceAnswer, timeoutMillis / 4 - sinceHeartbeat));
+        Math.max(timeoutMillis / 2 - sinceResponse, timeoutMillis / 4 - sinceHeartbeat));
   }
 
   /// Sends a heartbeat if a commit is waiting to be announced. A heartbeat doesn't advance the
@@ -63,6 +63,6 @@ final class Appender extends GrpcLogAppender {
       String requestId, SnapshotInfo snapshot) {
     Iterable<InstallSnapshotRequestProto> pieces =
         super.newInstallSnapshotRequests(requestId, snapshot);
-    return () -> new CheckpointPieces(pieces.iterator());
+    return () -> new CheckpointMessages(pieces.iterator());
   }
 }

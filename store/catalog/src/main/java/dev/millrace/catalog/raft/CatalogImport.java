@@ -47,7 +47,7 @@ public final class CatalogImport implements Catalog {
 
   @Override
   public <R> R query(CatalogQuery<R> query) {
-    return new Queries(catalog.tables()).answer(query);
+    return new Queries(catalog.tables()).execute(query);
   }
 
   /// Returns an id that sorts no earlier than any imported version or job id.

@@ -55,7 +55,7 @@ final class CatalogStateMachine extends BaseStateMachine {
   private final Path database;
   private final CheckpointFolder checkpoints;
   private final Consumer<PendingEntry> onDurable;
-  private final Consumer<PendingEntry> onAnswered;
+  private final Consumer<PendingEntry> onCompleted;
   private final Consumer<Throwable> onFailure;
   private final CompletableFuture<Void> leaderReady = new CompletableFuture<>();
   private final ConcurrentMap<Long, PendingEntry> pending = new ConcurrentHashMap<>();
@@ -63,7 +63,7 @@ final class CatalogStateMachine extends BaseStateMachine {
   private volatile Set<Thread> otherLogWriters = Set.of();
   private volatile Set<Thread> logWriters = Set.of();
   private final Object progress = new Object();
-  private volatile Quorum quorum = Quorum.alone(_ -> {});
+  private volatile RaftTransport transport = RaftTransport.singleVoter(_ -> {});
   private volatile Runnable onApplied = () -> {};
   private volatile LongSupplier currentTerm = () -> PendingEntry.ANY_TERM;
   private volatile @Nullable Throwable failure;
@@ -80,7 +80,7 @@ final class CatalogStateMachine extends BaseStateMachine {
       RocksTables tables,
       CheckpointFolder checkpoints,
       Consumer<PendingEntry> onDurable,
-      Consumer<PendingEntry> onAnswered,
+      Consumer<PendingEntry> onResponded,
       Consumer<Throwable> onFailure) {
     this.client = client;
     this.database = database;
@@ -88,15 +88,15 @@ final class CatalogStateMachine extends BaseStateMachine {
     this.core = new CatalogCore(tables);
     this.checkpoints = checkpoints;
     this.onDurable = onDurable;
-    this.onAnswered = onAnswered;
+    this.onCompleted = onResponded;
     this.onFailure = onFailure;
   }
 
   /// Sets the listeners for changes to the leader, the voters and the tables. Must be called before
   /// Ratis starts.
-  void reportTo(Quorum listener, Runnable applied) {
+  void reportTo(RaftTransport listener, Runnable applied) {
     onApplied = applied;
-    quorum = listener;
+    transport = listener;
   }
 
   /// Sets the source of the current term, and identifies the threads that write the log. Must be
@@ -168,7 +168,7 @@ final class CatalogStateMachine extends BaseStateMachine {
   }
 
   /// Returns the registered entries, whose callers are still waiting.
-  List<PendingEntry> unanswered() {
+  List<PendingEntry> pendingEntries() {
     return List.copyOf(pending.values());
   }
 
@@ -261,7 +261,7 @@ final class CatalogStateMachine extends BaseStateMachine {
     LogEntryProto logged = transaction.getLogEntry();
     try {
       requireNoGap(logged.getIndex());
-      quorum.committed(logged);
+      transport.committed(logged);
       Applied at = new Applied(logged.getTerm(), logged.getIndex());
       org.apache.ratis.thirdparty.com.google.protobuf.ByteString body =
           logged.getStateMachineLogEntry().getLogData();
@@ -279,8 +279,8 @@ final class CatalogStateMachine extends BaseStateMachine {
       updateLastAppliedTermIndex(at.term(), at.index());
       progressed();
       if (own != null) {
-        own.answer(outcomes);
-        onAnswered.accept(own);
+        own.complete(outcomes);
+        onCompleted.accept(own);
       }
       return CompletableFuture.completedFuture(Message.EMPTY);
     } catch (RuntimeException | Error e) {
@@ -312,18 +312,18 @@ final class CatalogStateMachine extends BaseStateMachine {
     failure = cause;
     leaderReady.completeExceptionally(cause);
     onFailure.accept(cause);
-    quorum.roleChanged();
+    transport.roleChanged();
   }
 
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
     try {
       requireNoGap(index);
-      quorum.committed(LogEntryProto.newBuilder().setTerm(term).setIndex(index).build());
+      transport.committed(LogEntryProto.newBuilder().setTerm(term).setIndex(index).build());
       core.skip(new Applied(term, index));
       super.notifyTermIndexUpdated(term, index);
       progressed();
-      quorum.roleChanged();
+      transport.roleChanged();
     } catch (MillraceException e) {
       failed(e, index);
       throw e;
@@ -333,18 +333,18 @@ final class CatalogStateMachine extends BaseStateMachine {
   @Override
   public void notifyLeaderReady() {
     leaderReady.complete(null);
-    quorum.roleChanged();
+    transport.roleChanged();
   }
 
   @Override
-  public void notifyNotLeader(Collection<TransactionContext> unanswered) {
-    quorum.roleChanged();
+  public void notifyNotLeader(Collection<TransactionContext> pending) {
+    transport.roleChanged();
   }
 
   @Override
   public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto voters) {
     try {
-      quorum.votersChanged(
+      transport.votersChanged(
           LogEntryProto.newBuilder()
               .setTerm(term)
               .setIndex(index)

@@ -58,7 +58,7 @@ final class CheckpointFolder implements StateMachineStorage {
 
   private List<Found> all() throws IOException {
     List<Found> found = new ArrayList<>();
-    for (Path path : Disk.list(folder)) {
+    for (Path path : CatalogFiles.list(folder)) {
       Matcher name = NAME.matcher(path.getFileName().toString());
       if (name.matches()) {
         found.add(
@@ -84,14 +84,14 @@ final class CheckpointFolder implements StateMachineStorage {
     }
     Files.createDirectories(folder);
     Path unfinished = folder.resolve(UNFINISHED);
-    Disk.deleteTree(unfinished);
+    CatalogFiles.deleteTree(unfinished);
     try {
       tables.checkpoint(unfinished);
       Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
     } finally {
-      Disk.deleteTree(unfinished);
+      CatalogFiles.deleteTree(unfinished);
     }
-    Disk.syncFolder(folder);
+    CatalogFiles.syncFolder(folder);
     described = null;
     return at;
   }
@@ -104,15 +104,15 @@ final class CheckpointFolder implements StateMachineStorage {
   Optional<Found> export(Path target) throws IOException {
     Path linked = folder.resolveSibling("exporting");
     synchronized (exporting) {
-      Disk.deleteTree(linked);
+      CatalogFiles.deleteTree(linked);
       try {
         Optional<Found> latest = linkLatest(linked);
         if (latest.isPresent()) {
-          Disk.copyFolder(linked, target);
+          CatalogFiles.copyFolder(linked, target);
         }
         return latest;
       } finally {
-        Disk.deleteTree(linked);
+        CatalogFiles.deleteTree(linked);
       }
     }
   }
@@ -121,8 +121,8 @@ final class CheckpointFolder implements StateMachineStorage {
     Optional<Found> latest = latest();
     if (latest.isPresent()) {
       Files.createDirectory(target);
-      for (Path file : Disk.list(latest.get().path())) {
-        Disk.link(file, target.resolve(file.getFileName().toString()));
+      for (Path file : CatalogFiles.list(latest.get().path())) {
+        CatalogFiles.link(file, target.resolve(file.getFileName().toString()));
       }
     }
     return latest;
@@ -134,28 +134,28 @@ final class CheckpointFolder implements StateMachineStorage {
   /// @throws MillraceException CORRUPT_CATALOG
   synchronized RocksTables replace(RocksTables old, Path database) throws IOException {
     Path received = latest().orElseThrow().path();
-    for (Path file : Disk.list(received)) {
+    for (Path file : CatalogFiles.list(received)) {
       if (isDigest(file)) {
         Files.delete(file);
       } else {
-        Disk.syncFile(file); // Ratis doesn't sync received files
+        CatalogFiles.syncFile(file); // Ratis doesn't sync received files
       }
     }
-    Disk.syncFolder(received);
-    Disk.syncFolder(folder);
+    CatalogFiles.syncFolder(received);
+    CatalogFiles.syncFolder(folder);
     Path fresh = database.resolveSibling("db.new");
-    Disk.deleteTree(fresh);
-    Disk.copyFolder(received, fresh);
+    CatalogFiles.deleteTree(fresh);
+    CatalogFiles.copyFolder(received, fresh);
     try (RocksTables trial = new RocksTables(fresh)) {
       trial.verify();
     }
     old.close();
-    Disk.discard(database);
+    CatalogFiles.discard(database);
     Files.move(fresh, database, StandardCopyOption.ATOMIC_MOVE);
-    for (Path attempt : Disk.list(incoming)) {
+    for (Path attempt : CatalogFiles.list(incoming)) {
       // A newer folder belongs to the next transfer, which has already begun.
       if (attempt.toFile().lastModified() < folder.toFile().lastModified()) {
-        Disk.deleteTree(attempt);
+        CatalogFiles.deleteTree(attempt);
       }
     }
     return new RocksTables(database);
@@ -176,10 +176,10 @@ final class CheckpointFolder implements StateMachineStorage {
     if (names == null || names.length <= kept) {
       return;
     }
-    List<Path> tries = new ArrayList<>(Disk.list(incoming));
+    List<Path> tries = new ArrayList<>(CatalogFiles.list(incoming));
     tries.sort(Comparator.comparingLong(path -> path.toFile().lastModified()));
     for (Path failed : tries.subList(0, Math.max(0, tries.size() - kept))) {
-      Disk.deleteTree(failed);
+      CatalogFiles.deleteTree(failed);
     }
   }
 
@@ -198,7 +198,7 @@ final class CheckpointFolder implements StateMachineStorage {
 
   @Override
   public void format() throws IOException {
-    Disk.deleteTree(folder);
+    CatalogFiles.deleteTree(folder);
   }
 
   @Override
@@ -217,7 +217,7 @@ final class CheckpointFolder implements StateMachineStorage {
         return null;
       }
       List<FileInfo> files = new ArrayList<>();
-      for (Path file : Disk.list(latest.get().path())) {
+      for (Path file : CatalogFiles.list(latest.get().path())) {
         if (!isDigest(file)) {
           files.add(new FileInfo(file, null));
         }
@@ -226,7 +226,7 @@ final class CheckpointFolder implements StateMachineStorage {
           new FileListSnapshotInfo(files, latest.get().at().term(), latest.get().at().index());
       return described;
     } catch (IOException e) {
-      throw Disk.failure(folder, e);
+      throw CatalogFiles.failure(folder, e);
     }
   }
 
@@ -243,7 +243,7 @@ final class CheckpointFolder implements StateMachineStorage {
       if (old.at().index() > pinnedIndex && pinned < PINNED) {
         pinned++;
       } else {
-        Disk.deleteTree(old.path());
+        CatalogFiles.deleteTree(old.path());
       }
     }
   }

@@ -62,7 +62,7 @@ final class CommitHistory implements AutoCloseable {
     try {
       bytes = Files.exists(path) ? Files.readAllBytes(path) : new byte[0];
     } catch (IOException e) {
-      throw Disk.failure(path, e);
+      throw CatalogFiles.failure(path, e);
     }
     long newest = -1;
     for (int i = 0; i < Math.min(MAX_RUNS, bytes.length / RECORD_BYTES); i++) {

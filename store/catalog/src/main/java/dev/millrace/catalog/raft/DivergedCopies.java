@@ -37,7 +37,7 @@ final class DivergedCopies {
   }
 
   /// Rescans the catalog's folder for new copies, and forgets those that were deleted.
-  void look() {
+  void rescan() {
     List<Path> folders = DivergedCopy.in(config.folder());
     copies.keySet().retainAll(folders);
     folders.forEach(

@@ -53,11 +53,11 @@ final class DivergedCopy {
   /// Lists the diverged copies in a catalog's folder.
   static List<Path> in(Path catalog) {
     try {
-      return Disk.list(catalog).stream()
+      return CatalogFiles.list(catalog).stream()
           .filter(path -> String.valueOf(path.getFileName()).matches(PREFIX + "\\d{1,19}"))
           .toList();
     } catch (IOException e) {
-      throw Disk.failure(catalog, e);
+      throw CatalogFiles.failure(catalog, e);
     }
   }
 
@@ -133,7 +133,7 @@ final class DivergedCopy {
     Path list = folder.resolve("lost");
     if (!Files.exists(list)) {
       String lines = lost.stream().map(DivergedCopy::line).collect(Collectors.joining("\n"));
-      Disk.replace(list, (lines + "\n").getBytes(UTF_8));
+      CatalogFiles.replace(list, (lines + "\n").getBytes(UTF_8));
     }
     Set<String> chosen = Set.copyOf(Files.readAllLines(list));
     return lost.stream().filter(version -> chosen.contains(line(version))).toList();

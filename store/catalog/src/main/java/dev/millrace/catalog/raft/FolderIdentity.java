@@ -10,7 +10,7 @@ import dev.millrace.base.Text;
 import dev.millrace.catalog.Lineage;
 import dev.millrace.model.MasterId;
 import dev.millrace.model.NodeId;
-import dev.millrace.wire.peer.MasterCalls.Seat;
+import dev.millrace.wire.peer.MasterCalls.VoterIdentity;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -72,8 +72,8 @@ record FolderIdentity(
   }
 
   /// Returns this master's identity as a voter. Only a cluster's masters have one.
-  Seat seat() {
-    return new Seat(life, group, new MasterId(node, incarnation));
+  VoterIdentity voter() {
+    return new VoterIdentity(life, group, new MasterId(node, incarnation));
   }
 
   Lineage lineage() {
@@ -113,7 +113,7 @@ record FolderIdentity(
     } catch (CharacterCodingException e) {
       throw corrupt(file);
     } catch (IOException e) {
-      throw Disk.failure(file, e);
+      throw CatalogFiles.failure(file, e);
     }
     String[] lines = text.split("\n", -1);
     int end = text.lastIndexOf("crc32c ");
@@ -156,9 +156,9 @@ record FolderIdentity(
   void write(Path folder) {
     Path file = file(folder);
     try {
-      Disk.replace(file, text().getBytes(UTF_8));
+      CatalogFiles.replace(file, text().getBytes(UTF_8));
     } catch (IOException e) {
-      throw Disk.failure(file, e);
+      throw CatalogFiles.failure(file, e);
     }
   }
 }

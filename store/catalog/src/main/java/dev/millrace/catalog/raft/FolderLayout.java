@@ -52,15 +52,15 @@ final class FolderLayout {
       FolderIdentity identity = identity();
       return switch (hasVoted(identity) ? FolderIdentity.State.READY : identity.state()) {
         case MAKING -> {
-          Disk.deleteTree(raft());
-          Disk.deleteTree(database());
-          Disk.deleteTree(config.folder().resolve("checkpoints"));
+          CatalogFiles.deleteTree(raft());
+          CatalogFiles.deleteTree(database());
+          CatalogFiles.deleteTree(config.folder().resolve("checkpoints"));
           Files.createDirectories(raft());
           yield new Prepared(identity, false, new RocksTables(database()));
         }
         case FOUNDING -> throw new IllegalStateException("bug: the founding was not finished");
         case RESTORED -> {
-          Disk.deleteTree(raft());
+          CatalogFiles.deleteTree(raft());
           Files.createDirectories(raft());
           yield new Prepared(identity, false, tables(Optional.empty()));
         }
@@ -70,7 +70,7 @@ final class FolderLayout {
         }
       };
     } catch (IOException e) {
-      throw Disk.failure(config.folder(), e);
+      throw CatalogFiles.failure(config.folder(), e);
     }
   }
 
@@ -140,7 +140,7 @@ final class FolderLayout {
     try {
       Files.deleteIfExists(current.resolve("raft-meta.conf"));
     } catch (IOException e) {
-      throw Disk.failure(current, e);
+      throw CatalogFiles.failure(current, e);
     }
   }
 
@@ -150,7 +150,7 @@ final class FolderLayout {
     Optional<CheckpointFolder.Found> checkpoint = checkpoints.latest();
     if (!Files.exists(database())) {
       if (checkpoint.isPresent()) {
-        Disk.copyFolder(checkpoint.get().path(), database());
+        CatalogFiles.copyFolder(checkpoint.get().path(), database());
       } else if (log.isEmpty() || log.get().firstIndex() != 0) {
         throw missing(database());
       }

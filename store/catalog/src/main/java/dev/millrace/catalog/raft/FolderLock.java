@@ -31,7 +31,7 @@ final class FolderLock implements AutoCloseable {
                       "catalog " + folder + ": another process has it open: stop that process"));
       return new FolderLock(file, lock);
     } catch (IOException e) {
-      throw Disk.failure(file, e);
+      throw CatalogFiles.failure(file, e);
     }
   }
 
@@ -40,7 +40,7 @@ final class FolderLock implements AutoCloseable {
     try {
       lock.close();
     } catch (IOException e) {
-      throw Disk.failure(file, e);
+      throw CatalogFiles.failure(file, e);
     }
   }
 }

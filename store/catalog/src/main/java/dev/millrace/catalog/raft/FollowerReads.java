@@ -26,21 +26,21 @@ final class FollowerReads {
   /// The index that a replica must have applied before it can serve a query.
   private record ReadPoint(Replica replica, long index) {}
 
-  private final OwnMembership seat;
+  private final VoterMembership membership;
   private final MasterPeers masterPeers;
   private final CoalescedRequest<ReadPoint> points = new CoalescedRequest<>(this::askPoint);
   private final CoalescedRequest<ReadPoint> quickPoints =
       new CoalescedRequest<>(this::askPointWithState);
   private volatile long restUntilNanos = Clock.system().nanoTime();
 
-  FollowerReads(OwnMembership seat, MasterPeers masterPeers) {
-    this.seat = seat;
+  FollowerReads(VoterMembership membership, MasterPeers masterPeers) {
+    this.membership = membership;
     this.masterPeers = masterPeers;
   }
 
   /// @param timeout the timeout for one call between masters
   <R> R query(CatalogQuery<R> query, ReadBarrier barrier, Duration timeout) {
-    Replica replica = seat.replica().orElseThrow(MasterPeers::notLeader);
+    Replica replica = membership.replica().orElseThrow(MasterPeers::notLeader);
     return replica.query(
         query, barrier, () -> readIndex(replica, points, timeout.multipliedBy(2)), timeout);
   }
@@ -52,7 +52,7 @@ final class FollowerReads {
       return Optional.empty();
     }
     try {
-      Replica replica = seat.replica().orElseThrow(MasterPeers::notLeader);
+      Replica replica = membership.replica().orElseThrow(MasterPeers::notLeader);
       LongSupplier readIndex = () -> readIndex(replica, quickPoints, QUICK_TIMEOUT);
       return Optional.of(replica.query(query, barrier, readIndex, QUICK_TIMEOUT));
     } catch (MillraceException e) {
@@ -60,7 +60,7 @@ final class FollowerReads {
         throw e;
       }
       if (e.code() == ErrorCode.CORRUPT_CATALOG) {
-        seat.retire(String.valueOf(e.getMessage()));
+        membership.retire(String.valueOf(e.getMessage()));
       }
       restUntilNanos = Clock.system().nanoTime() + BACK_OFF.toNanos();
       return Optional.empty();
@@ -77,18 +77,18 @@ final class FollowerReads {
   }
 
   private ReadPoint askPoint() {
-    Replica replica = seat.replica().orElseThrow(MasterPeers::notLeader);
+    Replica replica = membership.replica().orElseThrow(MasterPeers::notLeader);
     NodeId leader = replica.leader().orElseThrow(MasterPeers::notLeader);
-    return new ReadPoint(replica, masterPeers.ask(leader, MasterCalls.READ_INDEX, replica.seat()));
+    return new ReadPoint(replica, masterPeers.ask(leader, MasterCalls.READ_INDEX, replica.voter()));
   }
 
   /// Requests the read index, and sends this master's state along. The state is read after the
   /// queries arrived, so the leader can treat it as a response to its own poll.
   private ReadPoint askPointWithState() {
-    Replica replica = seat.replica().orElseThrow(MasterPeers::notLeader);
+    Replica replica = membership.replica().orElseThrow(MasterPeers::notLeader);
     NodeId leader = replica.leader().orElseThrow(MasterPeers::notLeader);
-    State state = seat.state();
-    if (!seat.isFit() || !state.seat().equals(Optional.of(replica.seat()))) {
+    State state = membership.state();
+    if (!membership.isFit() || !state.voter().equals(Optional.of(replica.voter()))) {
       throw MasterPeers.unavailable("the copy of this one is being replaced");
     }
     return new ReadPoint(replica, masterPeers.ask(leader, MasterCalls.READ_INDEX_IN_TERM, state));

@@ -75,7 +75,7 @@ final class FreeSpace {
     try {
       return reserveOf(Files.getFileStore(folder).getTotalSpace());
     } catch (IOException e) {
-      throw Disk.failure(folder, e);
+      throw CatalogFiles.failure(folder, e);
     }
   }
 
@@ -93,7 +93,7 @@ final class FreeSpace {
       long usable = folder.toFile().getUsableSpace();
       freeBytes.set(usable > 0 ? usable : Files.getFileStore(folder).getUsableSpace());
     } catch (IOException e) {
-      throw Disk.failure(folder, e);
+      throw CatalogFiles.failure(folder, e);
     }
     untilMeasured.set(Math.max(ByteUnits.MIB, reserveBytes / 8));
   }
@@ -110,7 +110,7 @@ final class FreeSpace {
     try {
       reserve.release(bytes);
     } catch (IOException e) {
-      throw Disk.failure(folder, e);
+      throw CatalogFiles.failure(folder, e);
     }
     measure();
   }
@@ -220,7 +220,7 @@ final class FreeSpace {
     try {
       return ProcessUser.isRoot() && Files.getFileStore(folder).getUnallocatedSpace() >= bytes;
     } catch (IOException e) {
-      throw Disk.failure(folder, e);
+      throw CatalogFiles.failure(folder, e);
     }
   }
 

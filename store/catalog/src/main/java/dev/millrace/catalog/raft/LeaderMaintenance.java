@@ -38,9 +38,9 @@ final class LeaderMaintenance {
 
   private final LeaderTerm term;
   private final Replica replica;
-  private final RaftVoters seats;
+  private final RaftVoters voters;
   private final MasterPeers masterPeers;
-  private final OwnMembership seat;
+  private final VoterMembership membership;
 
   /// The stall of each follower. Entries are kept for the whole term, because Ratis omits a
   /// follower from its list while it restarts that follower's appender.
@@ -49,29 +49,29 @@ final class LeaderMaintenance {
   private int stepsWithoutRole;
 
   LeaderMaintenance(
-      LeaderTerm term, RaftVoters seats, MasterPeers masterPeers, OwnMembership seat) {
+      LeaderTerm term, RaftVoters voters, MasterPeers masterPeers, VoterMembership membership) {
     this.term = term;
     this.replica = term.replica();
-    this.seats = seats;
+    this.voters = voters;
     this.masterPeers = masterPeers;
-    this.seat = seat;
+    this.membership = membership;
   }
 
   void step() {
-    if (!term.lasts()) {
+    if (!term.isCurrent()) {
       return;
     }
-    seats.forgetRemovals();
-    if (seats.takeRenewedTwice()) {
-      seat.verify(replica);
+    voters.forgetRemovals();
+    if (voters.takeRenewedTwice()) {
+      membership.verify(replica);
       replica.catalog().checkpoint();
     }
     helpLaggards();
-    seats.damage().ifPresent(seat::report);
-    if (seats.damage().isPresent() || (!replica.catalog().hasRoom() && term.othersHaveRoom())) {
-      seats.handOver();
+    voters.damage().ifPresent(membership::report);
+    if (voters.damage().isPresent() || (!replica.catalog().hasRoom() && term.othersHaveRoom())) {
+      voters.handOver();
     }
-    unseatFormerMasters();
+    removeFormerVoters();
   }
 
   private void helpLaggards() {
@@ -92,13 +92,13 @@ final class LeaderMaintenance {
 
   private void help(Replica.Follower follower, Stall stall) {
     stall.steps++;
-    stall.stepsAnswering = follower.answers() ? stall.stepsAnswering + 1 : 0;
+    stall.stepsAnswering = follower.responds() ? stall.stepsAnswering + 1 : 0;
     // An appender that can't read the log sends no heartbeats either, so its follower looks
     // unresponsive. Ask the follower directly.
     if (!stall.probed
         && stall.steps % STEPS_BEFORE_PROBE == 0
         && masterPeers.state(follower.id().node()).join().isPresent()) {
-      seats.checkLogAfter(stall.matchIndex);
+      voters.checkLogAfter(stall.matchIndex);
       stall.probed = true;
     }
     if (stall.stepsAnswering >= STEPS_BEFORE_TOUCH && Integer.bitCount(stall.stepsAnswering) == 1) {
@@ -106,7 +106,7 @@ final class LeaderMaintenance {
     }
   }
 
-  private void unseatFormerMasters() {
+  private void removeFormerVoters() {
     boolean ownMap = masterPeers.map().leader().equals(Optional.of(replica.self().id().node()));
     Optional<NodeId> former =
         replica.voterSet().current().stream()
@@ -116,7 +116,7 @@ final class LeaderMaintenance {
     stepsWithoutRole = former.isPresent() ? stepsWithoutRole + 1 : 0;
     if (stepsWithoutRole > STEPS_WITHOUT_ROLE) {
       stepsWithoutRole = 0;
-      former.ifPresent(seats::remove);
+      former.ifPresent(voters::remove);
     }
   }
 }

@@ -13,10 +13,10 @@ import dev.millrace.model.catalog.CommandId;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.CatalogMaster;
 import dev.millrace.net.CommandSender;
-import dev.millrace.net.Term;
+import dev.millrace.net.LeadershipTerm;
 import dev.millrace.net.duty.DutyRun;
-import dev.millrace.wire.peer.MasterCalls.Seat;
 import dev.millrace.wire.peer.MasterCalls.State;
+import dev.millrace.wire.peer.MasterCalls.VoterIdentity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
 /// its commit index and then asks the other voters for their terms. A voter raises its term before
 /// its vote counts, so if a quorum is still in this term, no other leader had committed anything
 /// when the index was noted (Ongaro, "Consensus: Bridging Theory and Practice", section 6.4).
-final class LeaderTerm implements Term, CatalogMaster {
+final class LeaderTerm implements LeadershipTerm, CatalogMaster {
   /// How long a query waits for the voters that were fastest last time, before it asks all the
   /// others.
   private static final Duration HEDGE = Duration.ofMillis(50);
@@ -61,7 +61,7 @@ final class LeaderTerm implements Term, CatalogMaster {
 
   @Override
   public long lineage() {
-    return replica.seat().lineage();
+    return replica.voter().lineage();
   }
 
   @Override
@@ -80,13 +80,13 @@ final class LeaderTerm implements Term, CatalogMaster {
   }
 
   /// Whether this master still leads in this term, as far as it knows.
-  boolean lasts() {
+  boolean isCurrent() {
     return !closed && replica.leadingTerm().equals(OptionalLong.of(number));
   }
 
   /// @throws MillraceException NOT_LEADER
   void requireLasting() {
-    if (!lasts()) {
+    if (!isCurrent()) {
       close();
       throw MasterPeers.notLeader();
     }
@@ -155,7 +155,7 @@ final class LeaderTerm implements Term, CatalogMaster {
   /// Returns an index that covers everything acknowledged before the follower was in the given
   /// state. If the follower and this leader form a quorum, no other voter is polled.
   long readIndex(State follower) {
-    MasterId voter = follower.seat().orElseThrow(MasterPeers::notLeader).master();
+    MasterId voter = follower.voter().orElseThrow(MasterPeers::notLeader).master();
     if (!follows(voter, follower)) {
       throw MasterPeers.notLeader();
     }
@@ -228,17 +228,17 @@ final class LeaderTerm implements Term, CatalogMaster {
                 : masterPeers
                     .state(voter.node())
                     .thenApply(
-                        answer -> answer.filter(it -> condition.test(voter, it)).isPresent()),
+                        response -> response.filter(it -> condition.test(voter, it)).isPresent()),
         voters::isMajority);
   }
 
   /// Whether a state was reported by this exact voter incarnation, in this term.
   boolean follows(MasterId voter, State state) {
-    return state.term() == number && state.seat().equals(Optional.of(seatOf(voter)));
+    return state.term() == number && state.voter().equals(Optional.of(voterOf(voter)));
   }
 
-  Seat seatOf(MasterId master) {
-    return new Seat(lineage(), replica.seat().group(), master);
+  VoterIdentity voterOf(MasterId master) {
+    return new VoterIdentity(lineage(), replica.voter().group(), master);
   }
 
   @Override

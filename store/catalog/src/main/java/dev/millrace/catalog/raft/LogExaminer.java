@@ -78,7 +78,7 @@ final class LogExaminer {
       checkVote();
       return new Finding(firstIndex, lastIndex);
     } catch (IOException e) {
-      throw Disk.failure(folder, e);
+      throw CatalogFiles.failure(folder, e);
     }
   }
 
@@ -100,7 +100,7 @@ final class LogExaminer {
 
   private List<Segment> segments() throws IOException {
     List<Segment> segments = new ArrayList<>();
-    for (Path path : Disk.list(folder)) {
+    for (Path path : CatalogFiles.list(folder)) {
       String name = path.getFileName().toString();
       Matcher closed = CLOSED.matcher(name);
       Matcher open = OPEN.matcher(name);
@@ -121,7 +121,7 @@ final class LogExaminer {
     if (!file.headerIntact()) {
       if (segment.open() && file.neverWritten()) {
         Files.delete(segment.path());
-        Disk.syncFolder(folder);
+        CatalogFiles.syncFolder(folder);
         return;
       }
       throw corrupt(segment.path(), 0, segment.start(), "its header is damaged");
@@ -188,7 +188,7 @@ final class LogExaminer {
     }
     Files.move(
         fresh, file.path(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    Disk.syncFolder(folder);
+    CatalogFiles.syncFolder(folder);
   }
 
   /// Checks Ratis' term and vote file against the log. The file has no checksum, so only what the

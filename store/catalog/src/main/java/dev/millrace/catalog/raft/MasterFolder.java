@@ -9,7 +9,7 @@ import dev.millrace.catalog.state.CatalogCore;
 import dev.millrace.catalog.state.CatalogTables.Applied;
 import dev.millrace.catalog.state.EntryCodec;
 import dev.millrace.model.ClusterId;
-import dev.millrace.wire.peer.MasterCalls.Seat;
+import dev.millrace.wire.peer.MasterCalls.VoterIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +63,7 @@ final class MasterFolder {
     FolderIdentity was = identity(folder);
     if (was.state() != FolderIdentity.State.FOUNDING) {
       if (was.inCluster()) {
-        settle(was);
+        reconcile(was);
       }
       // Check for damage before changing anything.
       try (RocksTables tables = layout.prepare().tables()) {
@@ -87,13 +87,13 @@ final class MasterFolder {
   private void finishFounding(FolderIdentity founding) {
     try (RocksTables tables = new RocksTables(layout.database())) {
       executeLog(layout.raft(), tables);
-      Disk.discard(layout.raft());
+      CatalogFiles.discard(layout.raft());
       // Use term 0, so that the new log's first election starts term 1.
       tables.renumber(new Applied(0, Math.max(0, tables.applied().index())));
       layout.checkpoints().format();
       layout.checkpoints().take(tables);
     } catch (IOException e) {
-      throw Disk.failure(folder, e);
+      throw CatalogFiles.failure(folder, e);
     }
     founding.inState(FolderIdentity.State.RESTORED).write(folder);
   }
@@ -101,7 +101,7 @@ final class MasterFolder {
   /// Applies all log entries that the tables lack, whether or not they were committed.
   static void executeLog(Path raft, RocksTables tables) throws IOException {
     CatalogCore core = new CatalogCore(tables);
-    for (Path group : Disk.list(raft)) {
+    for (Path group : CatalogFiles.list(raft)) {
       new LogExaminer(group.resolve("current")).forEach(entry -> execute(core, entry));
     }
     tables.flush();
@@ -142,14 +142,14 @@ final class MasterFolder {
 
   /// Reconciles Ratis' vote and voter files with their checked copies, and deletes the leftovers of
   /// failed transfers.
-  void settle(FolderIdentity identity) {
+  void reconcile(FolderIdentity identity) {
     if (Files.isDirectory(layout.current(identity))) {
-      votes(identity).settle(identity.seat().master());
+      votes(identity).reconcile(identity.voter().master());
     }
     try {
       layout.checkpoints().dropIncoming(0);
     } catch (IOException e) {
-      throw Disk.failure(folder, e);
+      throw CatalogFiles.failure(folder, e);
     }
   }
 
@@ -157,13 +157,13 @@ final class MasterFolder {
   /// the next time this happens.
   ///
   /// @param diverged whether to keep the old contents as a [DivergedCopy] instead
-  void beginAs(ClusterId cluster, Seat seat, boolean diverged) {
+  void beginAs(ClusterId cluster, VoterIdentity voter, boolean diverged) {
     Path unfinished = folder.resolve(DivergedCopy.PREFIX + "unfinished");
     boolean kept = diverged || Files.exists(unfinished);
     Path aside = kept ? unfinished : folder.resolve("set-aside");
     try (FolderLock _ = FolderLock.take(folder)) {
       if (!kept) {
-        Disk.deleteTree(aside);
+        CatalogFiles.deleteTree(aside);
       }
       // Move the identity file first: without it, the remaining files can never be used to vote.
       for (Path part :
@@ -174,7 +174,7 @@ final class MasterFolder {
               layout.checkpoints().getSnapshotDir().toPath())) {
         if (Files.exists(part)) {
           Files.move(part, Files.createDirectories(aside).resolve(part.getFileName()));
-          Disk.syncFolder(folder);
+          CatalogFiles.syncFolder(folder);
         }
       }
       if (Files.exists(unfinished)) {
@@ -183,14 +183,14 @@ final class MasterFolder {
       }
       new FolderIdentity(
               cluster.value(),
-              seat.group(),
+              voter.group(),
               config.self(),
               FolderIdentity.State.MAKING,
-              seat.lineage(),
-              seat.master().incarnation())
+              voter.lineage(),
+              voter.master().incarnation())
           .write(folder);
     } catch (IOException e) {
-      throw Disk.failure(folder, e);
+      throw CatalogFiles.failure(folder, e);
     }
   }
 }

@@ -85,9 +85,10 @@ final class MasterPeers {
   Map<NodeId, State> states(Collection<NodeId> nodes) {
     Map<NodeId, CompletableFuture<Optional<State>>> asked = new HashMap<>();
     nodes.forEach(node -> asked.put(node, state(node)));
-    Map<NodeId, State> answers = new TreeMap<>();
-    asked.forEach((node, answer) -> answer.join().ifPresent(state -> answers.put(node, state)));
-    return answers;
+    Map<NodeId, State> responses = new TreeMap<>();
+    asked.forEach(
+        (node, response) -> response.join().ifPresent(state -> responses.put(node, state)));
+    return responses;
   }
 
   /// Waits for an asynchronous operation.

@@ -39,14 +39,14 @@ final class OfflineCatalog implements AutoCloseable {
     try {
       Files.createDirectories(folder);
       // Left by a restore that did not finish.
-      Disk.deleteTree(layout.database());
-      Disk.deleteTree(folder.resolve("checkpoints"));
+      CatalogFiles.deleteTree(layout.database());
+      CatalogFiles.deleteTree(folder.resolve("checkpoints"));
       if (checkpoint.isPresent()) {
         if (!Files.exists(checkpoint.get().resolve("CURRENT"))) {
           throw MillraceException.invalid(
               "checkpoint " + checkpoint.get() + ": it has no CURRENT: specify a whole checkpoint");
         }
-        Disk.copyFolder(checkpoint.get(), layout.database());
+        CatalogFiles.copyFolder(checkpoint.get(), layout.database());
       }
       RocksTables tables = new RocksTables(layout.database());
       if (checkpoint.isPresent()) {
@@ -54,7 +54,7 @@ final class OfflineCatalog implements AutoCloseable {
       }
       return new OfflineCatalog(config, tables);
     } catch (IOException e) {
-      throw Disk.failure(folder, e);
+      throw CatalogFiles.failure(folder, e);
     }
   }
 
@@ -97,7 +97,7 @@ final class OfflineCatalog implements AutoCloseable {
           .write(config.folder());
       return index;
     } catch (IOException e) {
-      throw Disk.failure(config.folder(), e);
+      throw CatalogFiles.failure(config.folder(), e);
     }
   }
 

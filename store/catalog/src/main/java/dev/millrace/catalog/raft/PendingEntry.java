@@ -54,8 +54,9 @@ final class PendingEntry {
     private final CatalogCommand<?> command;
     private final byte[] encoded;
     private final long term;
-    private final CountDownLatch answered = new CountDownLatch(1);
-    private final AtomicReference<@Nullable Answer> answer = new AtomicReference<>();
+    private final CountDownLatch responded = new CountDownLatch(1);
+    private final AtomicReference<@Nullable CommandOutcome> commandOutcome =
+        new AtomicReference<>();
 
     /// @param encoded the serialized command, including its id
     PendingCommand(CommandId id, CatalogCommand<?> command, byte[] encoded, long term) {
@@ -65,10 +66,10 @@ final class PendingEntry {
       this.encoded = encoded;
     }
 
-    private sealed interface Answer {
-      record Decided(Outcome outcome) implements Answer {}
+    private sealed interface CommandOutcome {
+      record Decided(Outcome outcome) implements CommandOutcome {}
 
-      record Failed(ErrorCode code, String message) implements Answer {}
+      record Failed(ErrorCode code, String message) implements CommandOutcome {}
     }
 
     long term() {
@@ -80,14 +81,14 @@ final class PendingEntry {
     }
 
     /// Delivers the result to the caller, and returns whether it was the first result.
-    private boolean answer(Answer given) {
-      boolean first = answer.compareAndSet(null, given);
-      answered.countDown();
+    private boolean respond(CommandOutcome given) {
+      boolean first = commandOutcome.compareAndSet(null, given);
+      responded.countDown();
       return first;
     }
 
     boolean fail(ErrorCode code, String message) {
-      return answer(new Answer.Failed(code, message));
+      return respond(new CommandOutcome.Failed(code, message));
     }
 
     /// Blocks the caller until the result arrives.
@@ -95,7 +96,7 @@ final class PendingEntry {
     /// @throws MillraceException if the command was refused, or no decision was reached
     Object await(Duration timeout) {
       try {
-        if (!answered.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+        if (!responded.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
           throw new MillraceException(
               ErrorCode.TIMEOUT,
               "catalog: the request timed out: check whether the change was made, then try again");
@@ -104,10 +105,11 @@ final class PendingEntry {
         throw Waits.interrupted(
             "catalog: interrupted while waiting: check whether the change was made", e);
       }
-      return switch (Objects.requireNonNull(answer.get())) {
-        case Answer.Decided(Outcome.Executed executed) -> executed.result();
-        case Answer.Decided(Outcome.Refused refused) -> throw refused.failure();
-        case Answer.Failed failed -> throw new MillraceException(failed.code(), failed.message());
+      return switch (Objects.requireNonNull(commandOutcome.get())) {
+        case CommandOutcome.Decided(Outcome.Executed executed) -> executed.result();
+        case CommandOutcome.Decided(Outcome.Refused refused) -> throw refused.failure();
+        case CommandOutcome.Failed failed ->
+            throw new MillraceException(failed.code(), failed.message());
       };
     }
   }
@@ -141,9 +143,9 @@ final class PendingEntry {
   }
 
   /// Gives each caller its outcome.
-  void answer(List<Outcome> outcomes) {
+  void complete(List<Outcome> outcomes) {
     for (int i = 0; i < outcomes.size(); i++) {
-      commands.get(i).answer(new PendingCommand.Answer.Decided(outcomes.get(i)));
+      commands.get(i).respond(new PendingCommand.CommandOutcome.Decided(outcomes.get(i)));
     }
   }
 

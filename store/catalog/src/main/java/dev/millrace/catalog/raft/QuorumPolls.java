@@ -41,11 +41,11 @@ final class QuorumPolls<V> {
       Function<V, CompletableFuture<Boolean>> question,
       Predicate<Set<V>> isMajority) {
     Set<V> first = count.incrementAndGet() % ALL_EVERY == 0 ? Set.of() : lastMajority;
-    BlockingQueue<Optional<V>> answers = new LinkedBlockingQueue<>();
+    BlockingQueue<Optional<V>> responses = new LinkedBlockingQueue<>();
     List<V> spare = new ArrayList<>();
     for (V voter : voters) {
       if (first.contains(voter)) {
-        ask(voter, question, answers);
+        ask(voter, question, responses);
       } else {
         spare.add(voter);
       }
@@ -53,13 +53,13 @@ final class QuorumPolls<V> {
     Set<V> agreeing = new HashSet<>();
     try {
       for (int left = voters.size(); left > 0 && !isMajority.test(agreeing); left--) {
-        Optional<V> answer =
-            left > spare.size() ? answers.poll(hedge.toNanos(), TimeUnit.NANOSECONDS) : null;
-        if (answer == null || answer.isEmpty()) {
-          spare.forEach(voter -> ask(voter, question, answers));
+        Optional<V> response =
+            left > spare.size() ? responses.poll(hedge.toNanos(), TimeUnit.NANOSECONDS) : null;
+        if (response == null || response.isEmpty()) {
+          spare.forEach(voter -> ask(voter, question, responses));
           spare.clear();
         }
-        (answer == null ? answers.take() : answer).ifPresent(agreeing::add);
+        (response == null ? responses.take() : response).ifPresent(agreeing::add);
       }
     } catch (InterruptedException e) {
       throw MasterPeers.interrupted(e);
@@ -73,11 +73,11 @@ final class QuorumPolls<V> {
   private void ask(
       V voter,
       Function<V, CompletableFuture<Boolean>> question,
-      BlockingQueue<Optional<V>> answers) {
+      BlockingQueue<Optional<V>> responses) {
     CompletableFuture<?> _ =
         question
             .apply(voter)
             .exceptionally(_ -> false)
-            .thenAccept(agrees -> answers.add(agrees ? Optional.of(voter) : Optional.empty()));
+            .thenAccept(agrees -> responses.add(agrees ? Optional.of(voter) : Optional.empty()));
   }
 }

@@ -49,9 +49,9 @@ import org.slf4j.LoggerFactory;
 /// While it is DOWN, commands and queries fail with the reason. A housekeeping thread tries to
 /// reopen it twice a second, except after damage, which needs an operator.
 ///
-/// A [ReplicatedCatalog] also uses this class for its local replica, with a different [Quorum].
-/// That instance stays DOWN after a failure, because its owner must decide under which incarnation
-/// it may vote again.
+/// A [ReplicatedCatalog] also uses this class for its local replica, with a different
+/// [RaftTransport]. That instance stays DOWN after a failure, because its owner must decide under
+/// which incarnation it may vote again.
 public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup {
   private static final Logger LOG = LoggerFactory.getLogger(RaftCatalog.class);
   private static final long HOUSEKEEPING_MILLIS = 500;
@@ -76,7 +76,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   }
 
   private final CatalogConfig config;
-  private final Quorum quorum;
+  private final RaftTransport transport;
   private final FolderLock folderLock;
   private final FreeSpace space;
   private final CommandBatcher batcher;
@@ -104,14 +104,14 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
 
   /// Opens the catalog, and reports progress to `told` if startup is slow.
   public static RaftCatalog open(CatalogConfig config, Consumer<String> told) {
-    return open(config, Quorum.alone(told));
+    return open(config, RaftTransport.singleVoter(told));
   }
 
-  static RaftCatalog open(CatalogConfig config, Quorum quorum) {
+  static RaftCatalog open(CatalogConfig config, RaftTransport transport) {
     FolderLock folderLock = FolderLock.take(config.folder());
     boolean opened = false;
     try {
-      RaftCatalog catalog = new RaftCatalog(config, quorum, folderLock);
+      RaftCatalog catalog = new RaftCatalog(config, transport, folderLock);
       opened = true;
       return catalog;
     } finally {
@@ -121,8 +121,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     }
   }
 
-  private RaftCatalog(CatalogConfig config, Quorum quorum, FolderLock folderLock) {
-    this.quorum = quorum;
+  private RaftCatalog(CatalogConfig config, RaftTransport transport, FolderLock folderLock) {
+    this.transport = transport;
     this.config = config;
     this.folderLock = folderLock;
     this.space = new FreeSpace(config.folder(), config.freeReserveBytes(), this::unflushedBytes);
@@ -144,7 +144,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
 
   private State start() {
     RaftDivision division =
-        RaftDivision.open(config, quorum, batcher::entryDurable, this::answered, this::failed);
+        RaftDivision.open(config, transport, batcher::entryDurable, this::answered, this::failed);
     return new State.Running(division);
   }
 
@@ -161,8 +161,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
       }
       if (!(cause instanceof ExecutionException || cause instanceof CompletionException)
           && cause instanceof IOException io
-          && (Disk.full(io) || io.getCause() == null)) {
-        return Disk.failure(where, io);
+          && (CatalogFiles.full(io) || io.getCause() == null)) {
+        return CatalogFiles.failure(where, io);
       }
     }
     return new MillraceException(
@@ -207,7 +207,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   public <R> R query(CatalogQuery<R> query) {
     DutyRun.progressed();
     RaftDivision division = running().division();
-    return division.tables().read(view -> new Queries(view).answer(query));
+    return division.tables().read(view -> new Queries(view).execute(query));
   }
 
   @Override
@@ -370,7 +370,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     RaftDivision failed = down.failed();
     if (failed != null) {
       failed.close();
-      for (PendingEntry entry : failed.machine().unanswered()) {
+      for (PendingEntry entry : failed.machine().pendingEntries()) {
         if (failed.machine().release(entry)) {
           failUndecided(entry);
           batcher.entryEnded(entry);
@@ -504,7 +504,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
         };
     if (division != null) {
       division.close();
-      for (PendingEntry entry : division.machine().unanswered()) {
+      for (PendingEntry entry : division.machine().pendingEntries()) {
         failUndecided(entry);
       }
     }

@@ -68,21 +68,21 @@ final class RaftDivision implements AutoCloseable {
   ///
   /// @param onDurable called for each of this process's entries once it is on disk and about to be
   ///   executed
-  /// @param onAnswered called for each entry once its callers have their results
+  /// @param onResponded called for each entry once its callers have their results
   /// @param onFailure called for a failure that makes this server unusable
   /// @throws MillraceException CORRUPT_CATALOG, CORRUPT_LOG, HOME_VERSION, DISK_FULL, IO_ERROR
   static RaftDivision open(
       CatalogConfig config,
-      Quorum quorum,
+      RaftTransport transport,
       Consumer<PendingEntry> onDurable,
-      Consumer<PendingEntry> onAnswered,
+      Consumer<PendingEntry> onResponded,
       Consumer<Throwable> onFailure) {
     FolderLayout layout = new FolderLayout(config);
     FolderLayout.Prepared prepared = layout.prepare();
     boolean opened = false;
     try {
       RaftDivision division =
-          new RaftDivision(config, quorum, layout, prepared, onDurable, onAnswered, onFailure);
+          new RaftDivision(config, transport, layout, prepared, onDurable, onResponded, onFailure);
       layout.ready(prepared);
       opened = true;
       return division;
@@ -95,11 +95,11 @@ final class RaftDivision implements AutoCloseable {
 
   private RaftDivision(
       CatalogConfig config,
-      Quorum quorum,
+      RaftTransport transport,
       FolderLayout layout,
       FolderLayout.Prepared prepared,
       Consumer<PendingEntry> onDurable,
-      Consumer<PendingEntry> onAnswered,
+      Consumer<PendingEntry> onResponded,
       Consumer<Throwable> onFailure) {
     checkpoints = layout.checkpoints();
     lineage = prepared.identity().lineage();
@@ -112,21 +112,21 @@ final class RaftDivision implements AutoCloseable {
             onDurable,
             entry -> {
               lastAnswered.set(entry.callId());
-              onAnswered.accept(entry);
+              onResponded.accept(entry);
             },
             onFailure);
     group =
         RaftGroupId.valueOf(
             new UUID(prepared.identity().group().high(), prepared.identity().group().low()));
-    machine.reportTo(quorum, config.onApplied());
-    RaftPeer self = quorum.self(prepared.identity());
+    machine.reportTo(transport, config.onApplied());
+    RaftPeer self = transport.self(prepared.identity());
     peer = self.getId();
-    boolean alone = quorum.beginsAlone(prepared.identity());
+    boolean alone = transport.beginsAlone(prepared.identity());
     RaftServer made = null;
     boolean started = false;
     try {
       made =
-          quorum
+          transport
               .server(RaftSettings.properties(layout.raft(), config.checkpointEntries()), prepared)
               .setServerId(peer)
               .setGroup(RaftGroup.valueOf(group, alone ? List.of(self) : List.of()))
@@ -143,11 +143,11 @@ final class RaftDivision implements AutoCloseable {
       submitter = division instanceof RaftClientAsynchronousProtocol direct ? direct : server;
       machine.started(division.getInfo()::getCurrentTerm);
       if (alone) {
-        awaitLeadership(layout.raft(), new StartWait(quorum::tell));
+        awaitLeadership(layout.raft(), new StartWait(transport::showProgress));
       }
       started = true;
     } catch (IOException e) {
-      throw Disk.failure(layout.raft(), e);
+      throw CatalogFiles.failure(layout.raft(), e);
     } catch (MillraceException e) {
       throw e;
     } catch (RuntimeException e) {
@@ -165,7 +165,7 @@ final class RaftDivision implements AutoCloseable {
     while (first instanceof CompletionException && first.getCause() != null) {
       first = first.getCause();
     }
-    if (Disk.full(first)) {
+    if (CatalogFiles.full(first)) {
       return RaftCatalog.asMillrace(raft, first);
     }
     if (first instanceof ExitUtils.ExitException) {
@@ -321,14 +321,14 @@ final class RaftDivision implements AutoCloseable {
       }
       List<String> files = new ArrayList<>();
       long bytes = 0;
-      for (Path file : Disk.list(folder)) {
+      for (Path file : CatalogFiles.list(folder)) {
         files.add(file.getFileName().toString());
         bytes += Files.size(file);
       }
       Applied at = exported.get().at();
       return new CatalogBackup.Checkpoint(at.index(), files, bytes);
     } catch (IOException e) {
-      throw Disk.failure(folder, e);
+      throw CatalogFiles.failure(folder, e);
     }
   }
 
@@ -353,7 +353,7 @@ final class RaftDivision implements AutoCloseable {
         }
       }
     } catch (IOException e) {
-      throw Disk.failure(Path.of("raft"), e);
+      throw CatalogFiles.failure(Path.of("raft"), e);
     }
     machine.retainLogAfter(next - 1);
     return new CatalogBackup.Since.Entries(entries, next - 1);

@@ -26,11 +26,12 @@ import org.jspecify.annotations.Nullable;
 /// would serve its admin and client protocols there, trust any sender's name, and respond to
 /// messages addressed to another server. The last matters most: a new incarnation has the same
 /// address as the old one, and must not vote or acknowledge entries in its place. Ratis would also
-/// let a leader that lacks committed entries overwrite them (see [Divergence]). Thread-safe.
+/// let a leader that lacks committed entries overwrite them (see [DivergenceDetector]).
+/// Thread-safe.
 final class RaftInterceptor implements ServerInterceptor {
   private final String self;
   private final Predicate<Identity> admitted;
-  private final Divergence divergence;
+  private final DivergenceDetector divergence;
 
   private volatile RaftServer.@Nullable Division raft;
 
@@ -41,7 +42,7 @@ final class RaftInterceptor implements ServerInterceptor {
 
   /// @param admitted tells whether a node may connect. It is checked for each message, so that a
   ///   removed node loses its open connections
-  RaftInterceptor(MasterId self, Predicate<Identity> admitted, Divergence divergence) {
+  RaftInterceptor(MasterId self, Predicate<Identity> admitted, DivergenceDetector divergence) {
     this.divergence = divergence;
     this.self = self.toString();
     this.admitted = admitted;

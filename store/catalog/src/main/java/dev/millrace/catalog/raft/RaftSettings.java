@@ -90,7 +90,7 @@ final class RaftSettings {
 
   /// Configures a single voter. It needn't wait for others before electing itself, or step down
   /// after a pause, since nobody else could have been elected.
-  static void alone(RaftProperties properties) {
+  static void configureSingleVoter(RaftProperties properties) {
     electAtOnce(properties);
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, PAUSE_MAX);
     RaftServerConfigKeys.setSleepDeviationThreshold(properties, PAUSE_MAX);

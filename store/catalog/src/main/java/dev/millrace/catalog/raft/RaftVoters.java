@@ -16,9 +16,9 @@ import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Voters;
-import dev.millrace.wire.peer.MasterCalls.Claim;
-import dev.millrace.wire.peer.MasterCalls.Seat;
 import dev.millrace.wire.peer.MasterCalls.State;
+import dev.millrace.wire.peer.MasterCalls.VoterIdentity;
+import dev.millrace.wire.peer.MasterCalls.VoterRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -78,7 +78,7 @@ final class RaftVoters implements Voters {
 
   /// Grants a node an incarnation number that it has never had, derived from the index of a new log
   /// entry.
-  synchronized Seat newIncarnation(NodeId node, Endpoint raft) {
+  synchronized VoterIdentity newIncarnation(NodeId node, Endpoint raft) {
     joiningMaster(node, raft);
     term.confirmBy(
         replica.voterSet(), voter -> !voter.node().equals(node) && !leaving.contains(voter));
@@ -91,7 +91,7 @@ final class RaftVoters implements Voters {
     if (!renewed.add(node)) {
       renewedTwice.set(true);
     }
-    return term.seatOf(new MasterId(node, term.appliedIndex() + 1));
+    return term.voterOf(new MasterId(node, term.appliedIndex() + 1));
   }
 
   /// Whether any master has needed a second incarnation in this term since the last call, which
@@ -103,21 +103,21 @@ final class RaftVoters implements Voters {
   /// Makes a master a voter, replacing its earlier incarnation if there is one.
   ///
   /// @return false if the master needs a new incarnation first
-  boolean claim(NodeId node, Claim claim) {
-    MasterId id = claim.seat().master();
-    Member member = joiningMaster(node, claim.raft());
-    if (!id.node().equals(node) || claim.seat().lineage() > term.lineage()) {
+  boolean claim(NodeId node, VoterRequest request) {
+    MasterId id = request.voter().master();
+    Member member = joiningMaster(node, request.raft());
+    if (!id.node().equals(node) || request.voter().lineage() > term.lineage()) {
       throw MasterPeers.notLeader();
     }
     VoterSet voters = replica.voterSet();
     term.confirm();
-    if (!claim.seat().equals(term.seatOf(id))) {
+    if (!request.voter().equals(term.voterOf(id))) {
       return false;
     }
     if (voters.ids().contains(id)) {
       return true;
     }
-    if (claim.wasVoter()
+    if (request.wasVoter()
         || voters.of(node).filter(held -> held.id().incarnation() > id.incarnation()).isPresent()) {
       return false;
     }
@@ -125,7 +125,7 @@ final class RaftVoters implements Voters {
     // Check the log first. If it is unreadable, Ratis would add the voter but never catch it up.
     checkLogAfter(replica.catalog().division().machine().checkpointIndex());
     List<Master> next = new ArrayList<>(voters.without(node));
-    next.add(new Master(id, claim.raft(), member.addresses().data()));
+    next.add(new Master(id, request.raft(), member.addresses().data()));
     change(voters, next);
     return true;
   }
@@ -370,7 +370,7 @@ final class RaftVoters implements Voters {
                   + "'",
               false));
     }
-    if (state.filter(known -> known.seat().isPresent() && !known.hasRoom()).isPresent()) {
+    if (state.filter(known -> known.voter().isPresent() && !known.hasRoom()).isPresent()) {
       return Optional.of(
           new Problem("the catalog's disk of " + master + " is full", "free space on it", false));
     }

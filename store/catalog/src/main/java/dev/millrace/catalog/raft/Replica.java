@@ -11,7 +11,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.duty.DutyRun;
 import dev.millrace.wire.peer.MasterCalls.Run;
-import dev.millrace.wire.peer.MasterCalls.Seat;
+import dev.millrace.wire.peer.MasterCalls.VoterIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -49,7 +49,7 @@ final class Replica implements AutoCloseable {
   /// @param silence the time since its last response, as a multiple of the maximum election timeout
   /// @param matchIndex the last entry that it is known to have
   record Follower(MasterId id, double silence, long matchIndex) {
-    boolean answers() {
+    boolean responds() {
       return silence < 1;
     }
   }
@@ -59,9 +59,9 @@ final class Replica implements AutoCloseable {
   /// Identifies this object in read barriers. A replica that is reopened gets a new number.
   private final long instance = new SecureRandom().nextLong();
 
-  private final Seat seat;
+  private final VoterIdentity voter;
   private final Master self;
-  private final Replication replication;
+  private final ReplicationSettings replication;
   private final Clock clock;
   private final VoteFiles votes;
   private final CommitHistory history;
@@ -77,23 +77,24 @@ final class Replica implements AutoCloseable {
   /// @throws MillraceException for the same reasons as [RaftCatalog#open]
   Replica(
       CatalogConfig config,
-      Replication replication,
-      Seat seat,
+      ReplicationSettings replication,
+      VoterIdentity voter,
       VoteFiles votes,
-      Divergence divergence,
+      DivergenceDetector divergence,
       Runnable onRoleChange) {
-    this.seat = seat;
+    this.voter = voter;
     this.replication = replication;
     this.clock = config.clock();
     this.votes = votes;
     this.history = divergence.history();
     self =
-        new Master(seat.master(), replication.addresses().raft(), replication.addresses().data());
+        new Master(voter.master(), replication.addresses().raft(), replication.addresses().data());
     RaftInterceptor interceptor =
         new RaftInterceptor(self.id(), replication.trust()::admits, divergence);
-    var quorum = new GrpcQuorum(replication, self, votes, history, interceptor, onRoleChange);
-    appenders = quorum.appenders();
-    catalog = RaftCatalog.open(config, quorum);
+    var raftTransport =
+        new GrpcRaftTransport(replication, self, votes, history, interceptor, onRoleChange);
+    appenders = raftTransport.appenders();
+    catalog = RaftCatalog.open(config, raftTransport);
     try {
       division = catalog.division();
     } catch (MillraceException e) {
@@ -108,14 +109,14 @@ final class Replica implements AutoCloseable {
         .checkpoints()
         .pinAbove(() ->
             followers().stream()
-                .filter(Follower::answers)
+                .filter(Follower::responds)
                 .mapToLong(Follower::matchIndex)
                 .min()
                 .orElse(Long.MAX_VALUE));
   }
 
-  Seat seat() {
-    return seat;
+  VoterIdentity voter() {
+    return voter;
   }
 
   Master self() {
@@ -192,7 +193,7 @@ final class Replica implements AutoCloseable {
       throw MasterPeers.interrupted(e);
     }
     DutyRun.progressed();
-    return division.tables().read(view -> new Queries(view).answer(query));
+    return division.tables().read(view -> new Queries(view).execute(query));
   }
 
   VoterSet voterSet() {
@@ -209,7 +210,7 @@ final class Replica implements AutoCloseable {
 
   private static List<Master> masters(Collection<RaftPeer> peers) {
     return peers.stream()
-        .map(GrpcQuorum::master)
+        .map(GrpcRaftTransport::master)
         .sorted(Comparator.comparing(master -> master.id().node()))
         .toList();
   }
@@ -240,12 +241,12 @@ final class Replica implements AutoCloseable {
     // recorded.
     List<RaftPeer> peers =
         next.stream()
-            .map(voter -> GrpcQuorum.peer(voter.id().equals(self.id()) ? self : voter))
+            .map(voter -> GrpcRaftTransport.peer(voter.id().equals(self.id()) ? self : voter))
             .toList();
     SetConfigurationRequest.Arguments change =
         SetConfigurationRequest.Arguments.newBuilder()
             .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
-            .setServersInCurrentConf(expected.stream().map(GrpcQuorum::peer).toList())
+            .setServersInCurrentConf(expected.stream().map(GrpcRaftTransport::peer).toList())
             .setServersInNewConf(peers)
             .build();
     try {
@@ -330,7 +331,7 @@ final class Replica implements AutoCloseable {
       votes.copyVote(new VoteFiles.Vote(vote.getTerm(), vote.getVotedFor().toString()));
       division.checkpoints().dropIncoming(1);
     } catch (IOException e) {
-      throw Disk.failure(Path.of("raft"), e);
+      throw CatalogFiles.failure(Path.of("raft"), e);
     }
   }
 

@@ -19,8 +19,8 @@ import dev.millrace.model.cluster.MasterStatus;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.net.CatalogMaster;
 import dev.millrace.net.ClusterView;
+import dev.millrace.net.LeadershipTerm;
 import dev.millrace.net.Registration;
-import dev.millrace.net.Term;
 import dev.millrace.net.Voters;
 import dev.millrace.net.duty.DutyRun;
 import dev.millrace.net.peer.Peers;
@@ -50,12 +50,12 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   /// Normally, the start or end of a term wakes it.
   private static final Duration DUTIES_POLL = Duration.ofSeconds(2);
 
-  private record Leading(LeaderTerm term, RaftVoters seats, Ticker maintenance) {}
+  private record Leading(LeaderTerm term, RaftVoters voters, Ticker maintenance) {}
 
   private final CatalogConfig config;
   private final MasterPeers masterPeers;
-  private final OwnMembership seat;
-  private final Ticker seatTicker;
+  private final VoterMembership membership;
+  private final Ticker membershipTicker;
   private final Ticker slownessTicker;
   private final Ticker termTicker = new Ticker("master-terms", this::followTerms);
   private final Ticker dutyTicker = new Ticker("master-duties", DUTIES_POLL, this::keepDuties);
@@ -64,7 +64,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private volatile @Nullable Leading leading;
-  private volatile Function<Term, Registration> dutiesOfTerm = _ -> Registration.of();
+  private volatile Function<LeadershipTerm, Registration> dutiesOfTerm = _ -> Registration.of();
 
   // Used only by the dutyTicker's thread, and by close() after that thread has ended.
   private @Nullable LeaderTerm onDuty;
@@ -76,7 +76,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   ///   can repair the problem
   public static ReplicatedCatalog open(
       CatalogConfig config,
-      Replication replication,
+      ReplicationSettings replication,
       ClusterView view,
       Peers peers,
       Procedures procedures) {
@@ -87,12 +87,12 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
             new MasterPeers(view, peers, () -> replication.timeout(config.clock())),
             procedures);
     try {
-      catalog.seat.open();
+      catalog.membership.open();
     } catch (RuntimeException e) {
       catalog.close();
       throw e;
     }
-    catalog.seatTicker.start();
+    catalog.membershipTicker.start();
     catalog.termTicker.start();
     catalog.slownessTicker.start();
     return catalog;
@@ -100,20 +100,21 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
 
   private ReplicatedCatalog(
       CatalogConfig config,
-      Replication replication,
+      ReplicationSettings replication,
       MasterPeers masterPeers,
       Procedures procedures) {
     this.config = config;
     this.masterPeers = masterPeers;
-    seat = new OwnMembership(config, replication, masterPeers, termTicker::wake);
-    followerReads = new FollowerReads(seat, masterPeers);
-    seatTicker = new Ticker("master-seat", seat::step);
+    membership = new VoterMembership(config, replication, masterPeers, termTicker::wake);
+    followerReads = new FollowerReads(membership, masterPeers);
+    membershipTicker = new Ticker("master-seat", membership::step);
     slownessTicker =
         new Ticker(
-            "master-slowness", new SlowLeader(seat, masterPeers, replication.slowness())::step);
+            "master-slowness",
+            new SlowLeaderDetector(membership, masterPeers, replication.latency())::step);
     served =
         Registration.of(
-            procedures.serve(MasterCalls.STATE, (_, _) -> seat.state()),
+            procedures.serve(MasterCalls.STATE, (_, _) -> membership.state()),
             procedures.serve(MasterCalls.COMMITTED, (_, asked) -> committed(asked)),
             procedures.serve(MasterCalls.READ_INDEX, (_, requester) -> readIndex(requester)),
             procedures.serve(
@@ -121,9 +122,10 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
                 (_, requester) -> leading().term().readIndex(requester)),
             procedures.serve(
                 MasterCalls.NEW_INCARNATION,
-                (node, raft) -> leading().seats().newIncarnation(node, raft)),
+                (node, raft) -> leading().voters().newIncarnation(node, raft)),
             procedures.serve(
-                MasterCalls.CLAIM_SEAT, (node, claim) -> leading().seats().claim(node, claim)));
+                MasterCalls.BECOME_VOTER,
+                (node, request) -> leading().voters().claim(node, request)));
   }
 
   /// Registers the background tasks to run in each term in which this master is the leader. Call it
@@ -132,18 +134,19 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   /// @param dutiesOfTerm starts the tasks, and returns a registration that stops them. Both happen
   ///   on one thread, so the tasks of two terms never overlap. If it fails, it is retried for as
   ///   long as the term lasts
-  public void start(Function<Term, Registration> dutiesOfTerm) {
+  public void start(Function<LeadershipTerm, Registration> dutiesOfTerm) {
     this.dutiesOfTerm = dutiesOfTerm;
     dutyTicker.start();
   }
 
   private void followTerms() {
     Leading was = leading;
-    if (was != null && was.term().lasts()) {
+    if (was != null && was.term().isCurrent()) {
       return;
     }
     endTerm();
-    seat.replica()
+    membership
+        .replica()
         .ifPresent(
             replica -> replica.leadingTerm().ifPresent(number -> beginTerm(replica, number)));
   }
@@ -151,12 +154,13 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   private void beginTerm(Replica replica, long number) {
     replica.catalog().writeIn(replica.catalog().read(CatalogCore::format));
     LeaderTerm term = new LeaderTerm(replica, number, masterPeers, config);
-    RaftVoters seats = new RaftVoters(term, masterPeers);
+    RaftVoters voters = new RaftVoters(term, masterPeers);
     Ticker maintenance =
         new Ticker(
-            "master-maintenance", new LeaderMaintenance(term, seats, masterPeers, seat)::step);
+            "master-maintenance",
+            new LeaderMaintenance(term, voters, masterPeers, membership)::step);
     LOG.info("event=master-leads term={} lineage={}", number, term.lineage());
-    leading = new Leading(term, seats, maintenance);
+    leading = new Leading(term, voters, maintenance);
     maintenance.start();
     dutyTicker.wake();
   }
@@ -173,12 +177,12 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   }
 
   private void keepDuties() {
-    if (onDuty != null && onDuty.lasts()) {
+    if (onDuty != null && onDuty.isCurrent()) {
       return;
     }
     endDuties();
     Leading now = leading;
-    if (now != null && now.term().lasts()) {
+    if (now != null && now.term().isCurrent()) {
       duties = dutiesOfTerm.apply(now.term());
       onDuty = now.term();
     }
@@ -200,11 +204,12 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   }
 
   Replica replica() {
-    return seat.replica()
+    return membership
+        .replica()
         .orElseThrow(() ->
             MasterPeers.unavailable(
                 "%s has no working copy of the catalog (%s)"
-                    .formatted(config.self().brief(), seat.state().trouble())));
+                    .formatted(config.self().brief(), membership.state().trouble())));
   }
 
   @Override
@@ -233,7 +238,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
       if (e.code() != ErrorCode.CORRUPT_CATALOG || masterPeers.others().isEmpty()) {
         throw e;
       }
-      seat.retire(String.valueOf(e.getMessage()));
+      membership.retire(String.valueOf(e.getMessage()));
       throw MasterPeers.unavailable(
           "the copy of " + config.self().brief() + " is damaged and will be replaced");
     }
@@ -244,9 +249,9 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     return leading == null ? followerReads.queryQuickly(query, barrier) : Optional.empty();
   }
 
-  private List<MasterCalls.Run> committed(MasterCalls.Seat asked) {
+  private List<MasterCalls.Run> committed(MasterCalls.VoterIdentity asked) {
     Replica replica = replica();
-    return replica.seat().equals(asked) ? replica.committed() : List.of();
+    return replica.voter().equals(asked) ? replica.committed() : List.of();
   }
 
   /// Stores again any versions that the cluster has lost, but that this master has in a diverged
@@ -255,7 +260,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   /// @param store reads a version and stores it in the given bucket, which may not exist yet
   public void recoverLost(BiConsumer<StoredVersion, BucketName> store) {
     try {
-      seat.divergedCopies().recover(this::upToDate, store);
+      membership.divergedCopies().recover(this::upToDate, store);
     } catch (MillraceException e) {
       DutyRun.failed(e);
     }
@@ -273,9 +278,9 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     return catalog;
   }
 
-  private long readIndex(MasterCalls.Seat requester) {
+  private long readIndex(MasterCalls.VoterIdentity requester) {
     LeaderTerm term = leading().term();
-    if (!requester.equals(term.seatOf(requester.master()))) {
+    if (!requester.equals(term.voterOf(requester.master()))) {
       throw MasterPeers.notLeader(); // not the leader of the requester's group
     }
     return term.readIndex(requester.master());
@@ -283,7 +288,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
 
   @Override
   public Optional<NodeId> leader() {
-    return seat.replica().flatMap(Replica::leader);
+    return membership.replica().flatMap(Replica::leader);
   }
 
   /// Returns an interface for managing the voters, which works whenever this master is the leader.
@@ -291,27 +296,27 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     return new Voters() {
       @Override
       public List<MasterStatus> list() {
-        return leading().seats().list();
+        return leading().voters().list();
       }
 
       @Override
       public void remove(NodeId node) {
-        leading().seats().remove(node);
+        leading().voters().remove(node);
       }
 
       @Override
       public int format() {
-        return leading().seats().format();
+        return leading().voters().format();
       }
 
       @Override
       public void raiseFormat(int next) {
-        leading().seats().raiseFormat(next);
+        leading().voters().raiseFormat(next);
       }
 
       @Override
       public List<Problem> problems() {
-        return leading().seats().problems();
+        return leading().voters().problems();
       }
     };
   }
@@ -336,7 +341,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   ///
   /// @throws MillraceException CORRUPT_CATALOG with the file's name, UNAVAILABLE
   public void verify() {
-    seat.verify(replica());
+    membership.verify(replica());
   }
 
   @Override
@@ -356,7 +361,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
 
   @Override
   public long executedBytes() {
-    return seat.replica().map(replica -> replica.catalog().executedBytes()).orElse(0L);
+    return membership.replica().map(replica -> replica.catalog().executedBytes()).orElse(0L);
   }
 
   /// Stops the background tasks, hands over leadership if this master is the leader, and shuts
@@ -364,12 +369,12 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   @Override
   public void close() {
     if (!closed.getAndSet(true)) {
-      try (seat;
+      try (membership;
           served;
           Registration _ = this::endTerm;
           termTicker;
           slownessTicker;
-          seatTicker) {
+          membershipTicker) {
         dutyTicker.close();
         endDuties();
         handOver();
@@ -381,7 +386,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     Leading now = leading;
     if (now != null) {
       try {
-        now.seats().handOver();
+        now.voters().handOver();
       } catch (MillraceException e) {
         LOG.info("event=master-hand-over-failed reason=\"{}\"", e.getMessage());
       }

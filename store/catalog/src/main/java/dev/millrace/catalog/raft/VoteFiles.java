@@ -68,7 +68,7 @@ final class VoteFiles {
   /// Creates an empty file that never changes, and records its inode and creation time, which
   /// copying the folder wouldn't preserve.
   void markBirth() throws IOException {
-    Disk.replace(born, new byte[0]);
+    CatalogFiles.replace(born, new byte[0]);
     writeChecked(identityFile, birth());
   }
 
@@ -83,7 +83,7 @@ final class VoteFiles {
     try {
       return Files.exists(born) && Arrays.equals(readChecked(identityFile).orElse(null), birth());
     } catch (IOException e) {
-      throw Disk.failure(born, e);
+      throw CatalogFiles.failure(born, e);
     }
   }
 
@@ -102,7 +102,7 @@ final class VoteFiles {
 
   /// Returns the term in Ratis' vote file if it is suspiciously high: more than one above the term
   /// in the checked copy.
-  OptionalLong doubtfulTerm() {
+  OptionalLong suspiciousTerm() {
     long term = term(read(vote).flatMap(Vote::parse));
     return term > term(readChecked(voteCopy).flatMap(Vote::parse)) + 1
         ? OptionalLong.of(term)
@@ -116,7 +116,7 @@ final class VoteFiles {
   /// Reconciles Ratis' files with their copies before Ratis starts. If the two votes differ, the
   /// higher term is kept, and this master is treated as having already voted in it. The voters are
   /// restored from the copy; if that is outdated, the log still has the newer entry.
-  synchronized void settle(MasterId self) {
+  synchronized void reconcile(MasterId self) {
     Optional<Vote> own = read(vote).flatMap(Vote::parse);
     Optional<Vote> copy = readChecked(voteCopy).flatMap(Vote::parse);
     if (!own.equals(copy)) {
@@ -136,7 +136,7 @@ final class VoteFiles {
     } catch (NoSuchFileException e) {
       return Optional.empty();
     } catch (IOException e) {
-      throw Disk.failure(file, e);
+      throw CatalogFiles.failure(file, e);
     }
   }
 
@@ -166,9 +166,9 @@ final class VoteFiles {
 
   private static void write(Path file, byte[] content) {
     try {
-      Disk.replace(file, content);
+      CatalogFiles.replace(file, content);
     } catch (IOException e) {
-      throw Disk.failure(file, e);
+      throw CatalogFiles.failure(file, e);
     }
   }
 }

@@ -1,7 +1,7 @@
 /// Runs the catalog as a Raft group. This is the only package that imports Apache Ratis.
 ///
 /// Start with `RaftCatalog`, the catalog of a standalone node. In a cluster, `ReplicatedCatalog`
-/// wraps it: `OwnMembership` keeps the master among the voters, and `LeaderTerm` has a quorum
+/// wraps it: `VoterMembership` keeps the master among the voters, and `LeaderTerm` has a quorum
 /// confirm the leader before each query. Commands take the first of these paths, and queries the
 /// second:
 ///

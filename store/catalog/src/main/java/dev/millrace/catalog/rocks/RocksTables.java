@@ -108,7 +108,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
   private final Deque<AbstractImmutableNativeReference> owned = new ArrayDeque<>();
   private final Map<Table, ColumnFamilyHandle> families = new ConcurrentHashMap<>();
   private final ColumnFamilyOptions plain;
-  private final ColumnFamilyOptions sealed;
+  private final ColumnFamilyOptions versionOptions;
   private final ColumnFamilyHandle defaultFamily;
   private final RocksDB db;
   private final WriteOptions writeOptions;
@@ -138,7 +138,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
       LRUCache cache = own(new LRUCache(BLOCK_CACHE_BYTES));
       plain = own(familyOptions(CompressionType.LZ4_COMPRESSION, cache));
       // Encrypted bytes and random ids don't compress.
-      sealed =
+      versionOptions =
           own(familyOptions(CompressionType.NO_COMPRESSION, cache))
               .setEnableBlobFiles(true)
               .setMinBlobSize(BLOB_BYTES)
@@ -188,7 +188,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
 
   private ColumnFamilyDescriptor descriptor(String name) {
     return new ColumnFamilyDescriptor(
-        name.getBytes(UTF_8), name.equals(Table.VERSIONS.storedName()) ? sealed : plain);
+        name.getBytes(UTF_8), name.equals(Table.VERSIONS.storedName()) ? versionOptions : plain);
   }
 
   /// @throws MillraceException HOME_VERSION for an unknown family that has rows

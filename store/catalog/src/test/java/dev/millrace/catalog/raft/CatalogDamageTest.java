@@ -66,7 +66,7 @@ final class CatalogDamageTest {
             .isIn(ErrorCode.Kind.CORRUPT, ErrorCode.Kind.USER);
         assertThat(e).hasMessageContaining(copy.toString());
       }
-      Disk.deleteTree(copy);
+      CatalogFiles.deleteTree(copy);
     }
   }
 
@@ -90,7 +90,7 @@ final class CatalogDamageTest {
 
   @Test
   void aLogThatWentMissingIsFound() throws IOException {
-    Disk.deleteTree(intact.resolve("raft"));
+    CatalogFiles.deleteTree(intact.resolve("raft"));
     assertRefused(ErrorCode.CORRUPT_CATALOG);
   }
 
@@ -118,7 +118,7 @@ final class CatalogDamageTest {
 
   @Test
   void tablesThatAreOlderThanTheCheckpointAreMadeAgain() throws IOException {
-    Disk.deleteTree(intact.resolve("db"));
+    CatalogFiles.deleteTree(intact.resolve("db"));
     new RocksTables(intact.resolve("db")).close();
     try (RaftCatalog catalog = CatalogFolders.open(intact)) {
       assertThat(CatalogFolders.dump(catalog)).isEqualTo(rows);

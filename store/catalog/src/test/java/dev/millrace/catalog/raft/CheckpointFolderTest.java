@@ -29,6 +29,6 @@ final class CheckpointFolderTest {
           .as(name)
           .isEqualTo(!name.equals("CURRENT"));
     }
-    assertThat(Disk.list(temp)).containsExactly(temp.resolve("checkpoints"), target);
+    assertThat(CatalogFiles.list(temp)).containsExactly(temp.resolve("checkpoints"), target);
   }
 }

@@ -46,7 +46,7 @@ final class IncarnationTest {
     assertRenewedAfter("moved", node -> node.addresses = TestMasters.freeAddresses());
     assertRenewedAfter("term", node -> setVote(node, "term=900\nvotedFor=\n"));
     assertThat(masters.leader().replica().term()).isLessThan(900);
-    assertRenewedAfter("emptied", node -> Disk.deleteTree(node.config.folder()));
+    assertRenewedAfter("emptied", node -> CatalogFiles.deleteTree(node.config.folder()));
 
     masters.leader().kill();
     masters.assertWorking("after");
@@ -115,7 +115,7 @@ final class IncarnationTest {
     masters.client.execute(bucket("logged"));
     former.kill();
     survivor.kill();
-    Disk.deleteTree(survivor.path("db")); // what the tables had in memory only
+    CatalogFiles.deleteTree(survivor.path("db")); // what the tables had in memory only
 
     assertThat(CatalogFolder.recoverAlone(survivor.config)).isEqualTo(2);
     survivor.start();

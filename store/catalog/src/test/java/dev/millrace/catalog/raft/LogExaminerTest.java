@@ -44,8 +44,8 @@ final class LogExaminerTest {
     try (RaftCatalog catalog = CatalogFolders.open(folder)) {
       catalog.execute(new CatalogCommand.CreateBucket(bucket, new StoragePolicy.Replicated(1)));
       for (int i = 0; i < ENTRIES; i++) {
-        byte[] sealed = new byte[2016];
-        random.nextBytes(sealed);
+        byte[] encrypted = new byte[2016];
+        random.nextBytes(encrypted);
         catalog.execute(
             new CatalogCommand.CommitVersion(
                 bucket,
@@ -54,7 +54,7 @@ final class LogExaminerTest {
                 Stored.plain(
                     2000,
                     "etag",
-                    new Content.Inline(new ChunkId(0, i), Bytes.copyOf(sealed)),
+                    new Content.Inline(new ChunkId(0, i), Bytes.copyOf(encrypted)),
                     new WrappedKey(1, Bytes.EMPTY),
                     Optional.empty()),
                 new Precondition.None()));

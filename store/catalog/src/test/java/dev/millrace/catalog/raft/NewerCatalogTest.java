@@ -108,7 +108,7 @@ final class NewerCatalogTest {
       catalog.writeIn(EntryCodec.FORMAT + 1);
       catalog.execute(TestMasters.bucket("first"));
     }
-    Disk.deleteTree(folder.resolve("db"));
+    CatalogFiles.deleteTree(folder.resolve("db"));
     Path segment = CatalogFolders.openSegment(folder);
     byte[] before = Files.readAllBytes(segment);
     assertFails(ErrorCode.HOME_VERSION, NEWER, () -> CatalogFolders.open(folder));

@@ -322,7 +322,7 @@ final class RaftCatalogTest {
       assertThat(catalog.entriesSince(-1, 1)).isInstanceOf(CatalogBackup.Since.Gone.class);
       rows = CatalogFolders.dump(catalog);
     }
-    dev.millrace.catalog.raft.Disk.deleteTree(folder.resolve("db"));
+    dev.millrace.catalog.raft.CatalogFiles.deleteTree(folder.resolve("db"));
     try (RaftCatalog catalog = RaftCatalog.open(config)) {
       assertThat(CatalogFolders.dump(catalog)).isEqualTo(rows);
       catalog.verify();
@@ -361,12 +361,12 @@ final class RaftCatalogTest {
   }
 
   private static Stored large(int bytes) {
-    byte[] sealed = new byte[bytes];
-    new java.util.SplittableRandom(1).nextBytes(sealed);
+    byte[] encrypted = new byte[bytes];
+    new java.util.SplittableRandom(1).nextBytes(encrypted);
     return Stored.plain(
         bytes - 16L,
         "etag",
-        new Content.Inline(new ChunkId(0, 1), Bytes.copyOf(sealed)),
+        new Content.Inline(new ChunkId(0, 1), Bytes.copyOf(encrypted)),
         new WrappedKey(1, Bytes.EMPTY),
         Optional.empty());
   }

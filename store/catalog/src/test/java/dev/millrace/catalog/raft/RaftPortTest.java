@@ -93,7 +93,7 @@ final class RaftPortTest {
         .getLastRaftConfigurationLogEntryProtoBuilder()
         .getConfigurationEntryBuilder()
         .addPeers(
-            GrpcQuorum.peer(
+            GrpcRaftTransport.peer(
                     new Master(callerName, caller.addresses.raft(), caller.addresses.data()))
                 .getRaftPeerProto());
 

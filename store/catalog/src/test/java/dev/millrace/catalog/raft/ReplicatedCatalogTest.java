@@ -21,7 +21,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
 import dev.millrace.model.cluster.Role;
-import dev.millrace.net.Term;
+import dev.millrace.net.LeadershipTerm;
 import dev.millrace.net.Voters;
 import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.peer.MasterCalls;
@@ -100,7 +100,7 @@ final class ReplicatedCatalogTest {
   void aLeaderThatIsCutOffAnswersNothingWhereRatisWouldGiveAStaleAnswer() {
     masters.electionTimeout = LONG;
     Node old = masters.found(3);
-    Term term = old.terms.getLast();
+    LeadershipTerm term = old.terms.getLast();
     List<Node> others = masters.followers();
     assertThat(old.buckets()).contains("files");
 
@@ -120,7 +120,7 @@ final class ReplicatedCatalogTest {
     Replica moved = others.getFirst().replica();
     var later =
         new MasterCalls.State(
-            Optional.of(moved.seat()), moved.term(), true, "", List.of(), Duration.ZERO);
+            Optional.of(moved.voter()), moved.term(), true, "", List.of(), Duration.ZERO);
     assertFails(
         ErrorCode.NOT_LEADER, "is not the leader", () -> ((LeaderTerm) term).readIndex(later));
 
@@ -177,7 +177,7 @@ final class ReplicatedCatalogTest {
     List<Node> followers = masters.followers();
     var state =
         new MasterCalls.State(
-            Optional.of(followers.getFirst().replica().seat()),
+            Optional.of(followers.getFirst().replica().voter()),
             term.number(),
             true,
             "",

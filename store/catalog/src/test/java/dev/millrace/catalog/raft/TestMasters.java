@@ -22,9 +22,9 @@ import dev.millrace.model.cluster.Addresses;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.LeadershipTerm;
 import dev.millrace.net.Registration;
-import dev.millrace.net.Slowness;
-import dev.millrace.net.Term;
+import dev.millrace.net.WriteLatency;
 import dev.millrace.net.peer.RemoteCatalog;
 import dev.millrace.net.trust.CertificateAuthority;
 import dev.millrace.net.trust.Identity;
@@ -85,11 +85,11 @@ final class TestMasters implements AutoCloseable {
     final NodeId id;
     final Identity identity;
     final NodeKeySelector key;
-    final List<Term> terms = new CopyOnWriteArrayList<>();
-    final List<Term> endedTerms = new CopyOnWriteArrayList<>();
+    final List<LeadershipTerm> terms = new CopyOnWriteArrayList<>();
+    final List<LeadershipTerm> endedTerms = new CopyOnWriteArrayList<>();
     CatalogConfig config;
     Addresses addresses = freeAddresses();
-    volatile Slowness slowness = Slowness.NONE;
+    volatile WriteLatency latency = WriteLatency.NONE;
     final AtomicInteger slownessAsked = new AtomicInteger();
 
     /// Runs before each Raft message to this master.
@@ -137,7 +137,7 @@ final class TestMasters implements AutoCloseable {
       ReplicatedCatalog opened =
           ReplicatedCatalog.open(
               config,
-              new Replication(
+              new ReplicationSettings(
                   HOST,
                   addresses,
                   electionTimeout,
@@ -145,7 +145,7 @@ final class TestMasters implements AutoCloseable {
                   trust,
                   () -> {
                     slownessAsked.incrementAndGet();
-                    return slowness;
+                    return latency;
                   }),
               view,
               view,
@@ -196,7 +196,7 @@ final class TestMasters implements AutoCloseable {
     }
 
     MasterId name() {
-      return MasterFolder.identity(config.folder()).seat().master();
+      return MasterFolder.identity(config.folder()).voter().master();
     }
 
     Path path(String name) {
@@ -236,7 +236,7 @@ final class TestMasters implements AutoCloseable {
     for (int i = 1; i < voters; i++) {
       add().start();
     }
-    awaitSeats();
+    awaitVoters();
     return leader();
   }
 
@@ -266,7 +266,7 @@ final class TestMasters implements AutoCloseable {
   }
 
   /// Waits until all that run are voters.
-  void awaitSeats() {
+  void awaitVoters() {
     await(() -> {
       Replica leader = leader().replica();
       assertThat(leader.voterSet().previous()).isEmpty();
@@ -282,7 +282,7 @@ final class TestMasters implements AutoCloseable {
 
   /// Waits until all that run are voters and have the same tables.
   void awaitAgreement() {
-    awaitSeats();
+    awaitVoters();
     await(() -> {
       assertThat(running().stream().map(node -> node.replica().appliedIndex()))
           .containsOnly(leader().replica().commitIndex());

@@ -36,8 +36,8 @@ final class VoteFilesTest {
     Path file =
         Files.writeString(temp.resolve("raft-meta"), "term=" + term + "\nvotedFor=" + vote + "\n");
 
-    assertThat(files.doubtfulTerm().isPresent()).isEqualTo(doubtful);
-    files.settle(SELF);
+    assertThat(files.suspiciousTerm().isPresent()).isEqualTo(doubtful);
+    files.reconcile(SELF);
     assertThat(file)
         .hasContent("term=" + keptTerm + "\nvotedFor=" + keptVote.replace("self", SELF.toString()));
   }
@@ -47,11 +47,11 @@ final class VoteFilesTest {
     VoteFiles files = new VoteFiles(temp, temp);
     files.copyVoters(new byte[] {1, 2});
     Path file = Files.write(temp.resolve("raft-meta.conf"), new byte[] {1, 3});
-    files.settle(SELF);
+    files.reconcile(SELF);
     assertThat(file).hasBinaryContent(new byte[] {1, 2});
 
     CatalogFolders.flipBit(temp.resolve("voters"), 0, 3);
-    files.settle(SELF);
+    files.reconcile(SELF);
     assertThat(file).hasBinaryContent(new byte[] {1, 2});
   }
 }

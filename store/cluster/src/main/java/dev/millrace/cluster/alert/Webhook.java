@@ -9,8 +9,8 @@ import java.net.URI;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Posts notices to a chat service. It follows no redirects, and doesn't retry, because [AlertDuty]
-/// resends a failed notice.
+/// Posts notices to a chat service. It follows no redirects, and doesn't retry, because
+/// [AlertNotifier] resends a failed notice.
 ///
 /// @param address the webhook's URL. It may contain a secret, so it never appears in messages
 /// @param variables the environment variables, which may configure a proxy

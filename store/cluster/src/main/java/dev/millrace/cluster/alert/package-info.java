@@ -1,7 +1,7 @@
 /// Alerts operators when files are at risk, a machine is lost, or a disk is absent or nearly full.
 ///
-/// Start with `AlertDuty`. At each step it asks `AlertRules` for the active alerts, compares them
-/// with those already reported, and sends the differences through an `AlertChannel` (`Mail` or
+/// Start with `AlertNotifier`. At each step it asks `AlertRules` for the active alerts, compares
+/// them with those already reported, and sends the differences through an `AlertChannel` (`Mail` or
 /// `Webhook`). An alert ends only when its cause is known to be gone.
 @NullMarked
 package dev.millrace.cluster.alert;

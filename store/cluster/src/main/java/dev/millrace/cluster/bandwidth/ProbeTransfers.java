@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 
-/// Times a few small transfers between this node and its peers, for [LineProbe]. Thread-safe.
+/// Times a few small transfers between this node and its peers, for [NetworkLinkProbe].
+/// Thread-safe.
 record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock) {
   static final int PIECE_BYTES = 64 << 10;
 

@@ -31,21 +31,21 @@ public final class ClusterDuties {
   private static final Procedure<Done, Bytes> STATES =
       new Procedure<>(Service.API, "duties", Codec.NOTHING, Codec.BYTES);
 
-  private static final Duration ANSWER_WITHIN = Duration.ofSeconds(3);
+  private static final Duration RESPONSE_WITHIN = Duration.ofSeconds(3);
   private static final int CALLS_AT_ONCE = 64;
 
   /// `health` shows a reminder about a live node that has failed to respond this many times in a
   /// row.
-  static final int MISSED_ANSWERS = 6;
+  static final int MISSED_RESPONSES = 6;
 
-  private record Heard(NodeDuties duties, int missed) {}
+  private record LastReport(NodeDuties duties, int missed) {}
 
   private final ClusterView view;
   private final Peers peers;
 
   /// The last response from each member. A member that restarts or changes state becomes a
   /// different key, which discards its entry.
-  private final Map<Member, Heard> heard = new ConcurrentHashMap<>();
+  private final Map<Member, LastReport> reports = new ConcurrentHashMap<>();
 
   public ClusterDuties(ClusterView view, Peers peers) {
     this.view = view;
@@ -70,8 +70,8 @@ public final class ClusterDuties {
       return NodeDuties.unknown(member.id(), "the node is lost");
     }
     try {
-      Bytes answer = peers.call(member.id(), STATES, Done.DONE, ANSWER_WITHIN);
-      return NodeDuties.known(member.id(), DutyState.read(new String(answer.toArray(), UTF_8)));
+      Bytes response = peers.call(member.id(), STATES, Done.DONE, RESPONSE_WITHIN);
+      return NodeDuties.known(member.id(), DutyState.read(new String(response.toArray(), UTF_8)));
     } catch (MillraceException e) {
       return NodeDuties.unknown(
           member.id(), "the node is not responding, or runs release 0.3 (" + e.getMessage() + ")");
@@ -85,7 +85,7 @@ public final class ClusterDuties {
 
   Map<String, Runnable> polls() {
     List<Member> members = view.map().members();
-    heard.keySet().retainAll(members);
+    reports.keySet().retainAll(members);
     Map<String, Runnable> polls = new HashMap<>();
     for (Member member : members) {
       if (member.liveness() == Liveness.OPEN) {
@@ -98,20 +98,20 @@ public final class ClusterDuties {
   /// Polls one member. If it doesn't respond, its last known states are kept, so that a failing
   /// task is still reported.
   private void poll(Member member) {
-    NodeDuties answer = ask(member);
-    Heard before = of(member);
-    heard.put(
+    NodeDuties response = ask(member);
+    LastReport before = of(member);
+    reports.put(
         member,
-        answer.unknown().isEmpty()
-            ? new Heard(answer, 0)
-            : new Heard(
-                new NodeDuties(member.id(), before.duties.states(), answer.unknown()),
+        response.unknown().isEmpty()
+            ? new LastReport(response, 0)
+            : new LastReport(
+                new NodeDuties(member.id(), before.duties.states(), response.unknown()),
                 before.missed + 1));
   }
 
-  private Heard of(Member member) {
-    return heard.getOrDefault(
-        member, new Heard(NodeDuties.unknown(member.id(), "the node was not asked yet"), 0));
+  private LastReport of(Member member) {
+    return reports.getOrDefault(
+        member, new LastReport(NodeDuties.unknown(member.id(), "the node was not asked yet"), 0));
   }
 
   /// Returns the other members' last responses, and this node's current states. Does not block.
@@ -130,7 +130,7 @@ public final class ClusterDuties {
   public List<Problem> reminders() {
     List<Problem> reminders = new ArrayList<>();
     for (Member member : view.map().members()) {
-      if (of(member).missed >= MISSED_ANSWERS) {
+      if (of(member).missed >= MISSED_RESPONSES) {
         reminders.add(
             new Problem(
                 "the status of background tasks on node " + member.id().brief() + " is unknown",

@@ -16,8 +16,8 @@ import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.Standing;
 import dev.millrace.net.ClusterView;
+import dev.millrace.net.LeadershipTerm;
 import dev.millrace.net.Registration;
-import dev.millrace.net.Term;
 import dev.millrace.net.peer.Procedures;
 import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.peer.BalancerCalls;
@@ -79,7 +79,7 @@ public final class BalancerController implements Registration {
     }
   }
 
-  private final Term term;
+  private final LeadershipTerm term;
   private final IntSupplier format;
   private final ClusterView view;
   private final Clock clock;
@@ -102,7 +102,7 @@ public final class BalancerController implements Registration {
   ///
   /// @param format supplies the feature format in force
   public BalancerController(
-      Term term,
+      LeadershipTerm term,
       IntSupplier format,
       ClusterView view,
       Supplier<Partitions> partitions,
@@ -117,11 +117,11 @@ public final class BalancerController implements Registration {
     this.candidates = new LeaseCandidates(view.self(), partitions);
     this.served =
         Registration.of(
-            procedures.serve(BalancerCalls.REQUEST_LEASE, this::answer),
+            procedures.serve(BalancerCalls.REQUEST_LEASE, this::response),
             procedures.serve(BalancerCalls.PRIMARY, (_, _) -> locate()));
   }
 
-  private LeaseResponse answer(NodeId caller, LeaseRequest request) {
+  private LeaseResponse response(NodeId caller, LeaseRequest request) {
     LeaseResponse response = decide(caller, request);
     if (request.holds() || response.epoch() != 0) {
       term.confirm();
@@ -130,7 +130,7 @@ public final class BalancerController implements Registration {
   }
 
   private synchronized LeaseResponse decide(NodeId caller, LeaseRequest request) {
-    candidates.heard(caller, request, clock.paced().nanoTime());
+    candidates.recordRequest(caller, request, clock.paced().nanoTime());
     Optional<Member> next = auxiliary();
     if (hasLease(caller, request)) {
       if (next.isPresent()
@@ -180,7 +180,7 @@ public final class BalancerController implements Registration {
   }
 
   private synchronized boolean inTime(Holder holder) {
-    boolean pulses =
+    boolean heartbeats =
         view.map()
             .member(holder.node())
             .filter(member -> member.liveness() == Liveness.OPEN)
@@ -191,7 +191,7 @@ public final class BalancerController implements Registration {
             .lastRequest(holder.node())
             .filter(request -> request.nonce() != holder.nonce())
             .isPresent();
-    return !gaveUp && leases.inForce(Lease.BALANCER, pulses ? GRACE : Duration.ZERO);
+    return !gaveUp && leases.inForce(Lease.BALANCER, heartbeats ? GRACE : Duration.ZERO);
   }
 
   private synchronized Optional<Member> auxiliary() {

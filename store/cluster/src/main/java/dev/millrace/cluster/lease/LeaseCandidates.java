@@ -22,30 +22,30 @@ final class LeaseCandidates {
   /// A node that has not asked for this long is not a candidate.
   static final Duration IDLE_TIMEOUT = Duration.ofSeconds(3);
 
-  private record Heard(LeaseRequest request, long atNanos) {}
+  private record LastRequest(LeaseRequest request, long atNanos) {}
 
   private final NodeId leader;
   private final Supplier<Partitions> partitions;
 
   /// The candidates in the order of their first requests, which breaks ties.
-  private final Map<NodeId, Heard> candidates = new LinkedHashMap<>();
+  private final Map<NodeId, LastRequest> candidates = new LinkedHashMap<>();
 
   LeaseCandidates(NodeId leader, Supplier<Partitions> partitions) {
     this.leader = leader;
     this.partitions = partitions;
   }
 
-  void heard(NodeId node, LeaseRequest request, long nowNanos) {
-    candidates.put(node, new Heard(request, nowNanos));
+  void recordRequest(NodeId node, LeaseRequest request, long nowNanos) {
+    candidates.put(node, new LastRequest(request, nowNanos));
   }
 
   Optional<LeaseRequest> lastRequest(NodeId node) {
-    return Optional.ofNullable(candidates.get(node)).map(Heard::request);
+    return Optional.ofNullable(candidates.get(node)).map(LastRequest::request);
   }
 
   /// Returns the best candidate other than the current holder.
   Optional<Member> next(ClusterMap map, BiPredicate<NodeId, LeaseRequest> hasLease, long nowNanos) {
-    candidates.values().removeIf(heard -> nowNanos - heard.atNanos() >= IDLE_TIMEOUT.toNanos());
+    candidates.values().removeIf(last -> nowNanos - last.atNanos() >= IDLE_TIMEOUT.toNanos());
     return candidates.entrySet().stream()
         .filter(entry -> !hasLease.test(entry.getKey(), entry.getValue().request()))
         .flatMap(entry -> map.member(entry.getKey()).stream())

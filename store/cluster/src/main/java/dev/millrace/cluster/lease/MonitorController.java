@@ -14,8 +14,8 @@ import dev.millrace.model.cluster.MonitorStatus.State;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.ProcessTable;
 import dev.millrace.net.ClusterView;
+import dev.millrace.net.LeadershipTerm;
 import dev.millrace.net.Registration;
-import dev.millrace.net.Term;
 import dev.millrace.net.peer.Procedures;
 import dev.millrace.wire.monitor.MonitorCalls;
 import java.time.Duration;
@@ -42,7 +42,7 @@ public final class MonitorController implements Registration {
   /// A restart that has not led to a report after this time may be tried again.
   static final Duration RESTART = Duration.ofSeconds(30);
 
-  private final Term term;
+  private final LeadershipTerm term;
   private final ClusterView view;
   private final Registration served;
 
@@ -53,7 +53,8 @@ public final class MonitorController implements Registration {
   private final Map<String, ProcessTable> tables = new HashMap<>();
 
   /// Reads the leases from the catalog, and starts serving requests.
-  public MonitorController(Term term, ClusterView view, Procedures procedures, Clock clock) {
+  public MonitorController(
+      LeadershipTerm term, ClusterView view, Procedures procedures, Clock clock) {
     this.term = term;
     this.view = view;
     this.leases = new Leases(term.catalog(), clock);

@@ -47,14 +47,14 @@ public final class ClockPoll implements Registration {
 
   /// @param atNanos when the response arrived, so that network delay never makes a clock appear to
   ///   be ahead
-  private record Answer(long millis, long atNanos) {}
+  private record Response(long millis, long atNanos) {}
 
   private final ClusterView view;
   private final Peers peers;
   private final Clock clock;
   private final Registration served;
   private final PerNodeExecutor calls = new PerNodeExecutor("clock");
-  private final Map<NodeId, Answer> answers = new ConcurrentHashMap<>();
+  private final Map<NodeId, Response> responses = new ConcurrentHashMap<>();
 
   public ClockPoll(ClusterView view, Peers peers, Procedures procedures, Clock clock) {
     this.view = view;
@@ -68,13 +68,13 @@ public final class ClockPoll implements Registration {
   ///
   /// @param expectedMillis supplies the time that the clocks would show if none had jumped
   public Optional<ClockVote> vote(LongSupplier expectedMillis) {
-    answers.put(view.self(), new Answer(clock.machineMillis(), clock.nanoTime()));
+    responses.put(view.self(), new Response(clock.machineMillis(), clock.nanoTime()));
     long now = clock.nanoTime();
-    answers.values().removeIf(it -> now - it.atNanos() > VALID_FOR.toNanos());
+    responses.values().removeIf(it -> now - it.atNanos() > VALID_FOR.toNanos());
     List<Member> voters = voters(view.map());
     List<ClockVote.Reading> readings = new ArrayList<>();
     for (Member voter : voters) {
-      Answer last = answers.get(voter.id());
+      Response last = responses.get(voter.id());
       if (last == null || now - last.atNanos() >= READ_EVERY.toNanos()) {
         calls.start(voter.id(), () -> read(voter.id()));
       }
@@ -88,7 +88,7 @@ public final class ClockPoll implements Registration {
 
   private void read(NodeId voter) {
     long millis = peers.call(voter, READ, Done.DONE, READ_WITHIN);
-    answers.put(voter, new Answer(millis, clock.nanoTime()));
+    responses.put(voter, new Response(millis, clock.nanoTime()));
   }
 
   private static List<Member> voters(ClusterMap map) {

@@ -25,7 +25,7 @@ public final class ClockProblems {
   /// @param ahead how far each node's clock is ahead of `leaderMillis`
   static List<Problem> of(Map<Member, Duration> ahead, long leaderMillis) {
     Duration usual =
-        usual(
+        majorityOffset(
             ahead.values().stream()
                 .filter(it -> leaderMillis + it.toMillis() >= Clock.FIRST_PLAUSIBLE_MILLIS)
                 .toList());
@@ -87,7 +87,7 @@ public final class ClockProblems {
 
   /// Returns the clock offset that most nodes agree with. Ties go to the offset closest to the
   /// leader's clock.
-  private static Duration usual(Collection<Duration> all) {
+  private static Duration majorityOffset(Collection<Duration> all) {
     return all.stream()
         .max(
             Comparator.comparingLong(

@@ -1,7 +1,7 @@
 package dev.millrace.cluster.member;
 
 import dev.millrace.base.Clock;
-import dev.millrace.net.Slowness;
+import dev.millrace.net.WriteLatency;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -85,9 +85,9 @@ public final class DiskProbe {
         && clock.nanoTime() - now.startNanos() >= HUNG.toNanos();
   }
 
-  public Slowness slowness() {
+  public WriteLatency latency() {
     Duration delay = withRunning(last).delay();
-    return new Slowness(delay, slowRounds.get() >= ROUNDS || delay.compareTo(HUNG) >= 0);
+    return new WriteLatency(delay, slowRounds.get() >= ROUNDS || delay.compareTo(HUNG) >= 0);
   }
 
   /// Returns `slowDisks`, the slow disks reported by the volumes, plus the slowest probed folder if
@@ -95,7 +95,7 @@ public final class DiskProbe {
   public Map<String, Duration> addTo(Map<String, Duration> slowDisks) {
     Map<String, Duration> all = new HashMap<>(slowDisks);
     Sample worst = withRunning(last);
-    if (slowness().lasting()) {
+    if (latency().lasting()) {
       all.put(worst.folder().toString(), worst.delay());
     }
     return all;

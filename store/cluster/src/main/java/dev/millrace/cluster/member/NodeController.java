@@ -25,8 +25,8 @@ import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.Standing;
 import dev.millrace.model.cluster.TokenInfo;
+import dev.millrace.net.LeadershipTerm;
 import dev.millrace.net.Registration;
-import dev.millrace.net.Term;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.net.duty.DutyRun;
@@ -37,13 +37,13 @@ import dev.millrace.net.member.Registrar;
 import dev.millrace.net.member.SessionListener;
 import dev.millrace.net.messenger.CurveKeyPair;
 import dev.millrace.net.trust.Identity;
+import dev.millrace.wire.crypto.KeyFingerprint;
 import dev.millrace.wire.member.Hello;
 import dev.millrace.wire.member.JoinToken;
 import dev.millrace.wire.member.Ready;
 import dev.millrace.wire.member.Registry;
 import dev.millrace.wire.member.SignedMap;
 import dev.millrace.wire.message.Heartbeat;
-import dev.millrace.wire.seal.KeyFingerprint;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Comparator;
@@ -69,7 +69,7 @@ public final class NodeController
   private static final int TOKEN_ID_DIGITS = 12;
   private static final Logger LOG = LoggerFactory.getLogger(NodeController.class);
 
-  private final Term term;
+  private final LeadershipTerm term;
   private final IntSupplier format;
   private final NodeId self;
   private final Clock clock;
@@ -93,7 +93,11 @@ public final class NodeController
   /// @param membership must already have been started
   /// @throws MillraceException if a catalog call fails
   public NodeController(
-      Term term, IntSupplier format, Membership membership, Duration lostAfter, Duties duties) {
+      LeadershipTerm term,
+      IntSupplier format,
+      Membership membership,
+      Duration lostAfter,
+      Duties duties) {
     SessionListener sessionListener = membership.sessionListener();
     this.term = term;
     this.format = format;
@@ -114,7 +118,8 @@ public final class NodeController
   }
 
   /// Reads the registry from the catalog. The first leader of a lineage creates it.
-  private static StoredRegistry registryOfLineage(Term term, Membership membership, Clock clock) {
+  private static StoredRegistry registryOfLineage(
+      LeadershipTerm term, Membership membership, Clock clock) {
     SessionListener sessionListener = membership.sessionListener();
     SignedMap.Notice own = sessionListener.notice();
     StoredRegistry stored = term.catalog().query(new CatalogQuery.GetRegistry());
@@ -148,7 +153,7 @@ public final class NodeController
   }
 
   private synchronized Registry change(UnaryOperator<Registry> rule) {
-    show(ask(() -> term.catalog().query(new CatalogQuery.GetRegistry())));
+    show(callCatalog(() -> term.catalog().query(new CatalogQuery.GetRegistry())));
     Registry changed = rule.apply(registry);
     // Write even an unchanged registry if the last write is in doubt: the new revision stops that
     // write from being executed later.
@@ -157,7 +162,7 @@ public final class NodeController
           new CatalogCommand.SetRegistry(revision, write(changed, revision + 1));
       inDoubt = true;
       written.signal();
-      ask(() -> term.catalog().execute(command));
+      callCatalog(() -> term.catalog().execute(command));
       inDoubt = false;
       show(command.next());
     }
@@ -166,7 +171,7 @@ public final class NodeController
 
   /// Calls the catalog, and converts its refusals to UNAVAILABLE, so that a node doesn't mistake
   /// them for a refusal to admit it.
-  private static <R> R ask(Supplier<R> catalog) {
+  private static <R> R callCatalog(Supplier<R> catalog) {
     try {
       return catalog.get();
     } catch (MillraceException e) {
@@ -351,13 +356,13 @@ public final class NodeController
       long now = clock.currentMillis();
       Registry before = registry;
       Set<NodeId> running =
-          Admission.rivals(before.members(), node, hello).stream()
+          NodeAdmission.conflictingMembers(before.members(), node, hello).stream()
               .filter(watch::isRunning)
               .map(Member::id)
               .collect(Collectors.toSet());
       try {
         Member member =
-            change(new Admission(node, hello, running, now, format.getAsInt())::decide)
+            change(new NodeAdmission(node, hello, running, now, format.getAsInt())::decide)
                 .row(node.node())
                 .orElseThrow()
                 .member();
@@ -393,8 +398,8 @@ public final class NodeController
     }
 
     @Override
-    public void pulsed(NodeId node, Heartbeat.Pulse pulse) {
-      watch.pulsed(node, pulse);
+    public void onHeartbeat(NodeId node, Heartbeat.Ping ping) {
+      watch.onHeartbeat(node, ping);
     }
   }
 }

@@ -66,7 +66,7 @@ final class NodeProblems {
         }
         new TreeMap<>(local.slowDisks())
             .forEach((path, delay) -> problems.add(slowDisk(node, path, delay)));
-        local.slowLine().ifPresent(rate -> problems.add(slowLine(node, rate, local.crawls())));
+        local.slowLine().ifPresent(rate -> problems.add(slowLine(node, rate, local.isVerySlow())));
         local
             .fuseRefusal()
             .ifPresent(why -> problems.add(LocalProblems.unencryptedInputs(node, why)));

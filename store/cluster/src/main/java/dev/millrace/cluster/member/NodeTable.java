@@ -25,8 +25,8 @@ import java.util.stream.IntStream;
 /// ```
 ///
 /// A node shows that it is alive through heartbeats (UDP) and responses to probes (ZeroMQ).
-/// Responses alone keep it open. Heartbeats alone keep it open for only [#PULSE_CREDIT] after its
-/// last response, because a node that can't take orders is of no use.
+/// Responses alone keep it open. Heartbeats alone keep it open for only [#HEARTBEAT_CREDIT] after
+/// its last response, because a node that can't take orders is of no use.
 ///
 /// A node that recently returned from a long silence is assumed to be merely busy. It may then be
 /// silent for twice that long, up to half of `lost-after`, before it becomes suspect again.
@@ -37,13 +37,13 @@ final class NodeTable {
   static final Duration SUSPECT_AFTER = Duration.ofSeconds(1);
 
   /// Long enough to replace a control connection that has gone silent.
-  static final Duration PULSE_CREDIT = Duration.ofSeconds(4);
+  static final Duration HEARTBEAT_CREDIT = Duration.ofSeconds(4);
 
   /// The most that one step advances the table's time.
   private static final long LONGEST_STEP_NANOS = Duration.ofMillis(300).toNanos();
 
   /// The time in which two heartbeats have been missed.
-  private static final long PULSE_OVERDUE_NANOS = Duration.ofMillis(500).toNanos();
+  private static final long HEARTBEAT_OVERDUE_NANOS = Duration.ofMillis(500).toNanos();
 
   private static final Duration RECENT = Duration.ofSeconds(30);
 
@@ -57,16 +57,16 @@ final class NodeTable {
     /// Whether the node's current generation has had a session since the node was last lost.
     boolean present;
 
-    long pulseNanos;
-    long answerNanos;
+    long heartbeatNanos;
+    long responseNanos;
     long lostNanos;
 
     Entry(Liveness liveness, long now) {
       this.silences = new RecentMaximum(RECENT, now);
       this.liveness = liveness;
       this.present = liveness == Liveness.OPEN;
-      this.pulseNanos = now;
-      this.answerNanos = now;
+      this.heartbeatNanos = now;
+      this.responseNanos = now;
     }
   }
 
@@ -101,17 +101,17 @@ final class NodeTable {
         });
   }
 
-  void pulsed(NodeId node) {
-    change(node, entry -> entry.pulseNanos = time);
+  void onHeartbeat(NodeId node) {
+    change(node, entry -> entry.heartbeatNanos = time);
   }
 
   /// Records that the node has opened a session or responded to a probe.
-  void answered(NodeId node) {
+  void recordResponse(NodeId node) {
     change(
         node,
         entry -> {
           entry.present = true;
-          entry.answerNanos = time;
+          entry.responseNanos = time;
         });
   }
 
@@ -131,7 +131,7 @@ final class NodeTable {
     lastStepNanos = nowNanos;
     Map<NodeId, Liveness> changes = new TreeMap<>();
     entries.forEach((node, entry) -> {
-      Liveness next = judge(entry);
+      Liveness next = computeLiveness(entry);
       if (next != entry.liveness) {
         entry.liveness = next;
         changes.put(node, next);
@@ -145,14 +145,16 @@ final class NodeTable {
     return changes;
   }
 
-  private Liveness judge(Entry entry) {
+  private Liveness computeLiveness(Entry entry) {
     if (!entry.present && entry.liveness != Liveness.SUSPECT) {
       return entry.liveness;
     }
     long silence =
         time
             - Math.clamp(
-                entry.pulseNanos, entry.answerNanos, entry.answerNanos + PULSE_CREDIT.toNanos());
+                entry.heartbeatNanos,
+                entry.responseNanos,
+                entry.responseNanos + HEARTBEAT_CREDIT.toNanos());
     if (silence >= lostAfterNanos) {
       return Liveness.LOST;
     }
@@ -174,18 +176,23 @@ final class NodeTable {
   /// The time since the last sign of life.
   Duration age(NodeId node) {
     return Duration.ofNanos(
-        time - entry(node).map(entry -> Math.max(entry.pulseNanos, entry.answerNanos)).orElse(0L));
+        time
+            - entry(node)
+                .map(entry -> Math.max(entry.heartbeatNanos, entry.responseNanos))
+                .orElse(0L));
   }
 
   /// Whether the node's heartbeats are overdue, so that only probe responses can keep it open.
-  boolean pulseIsOverdue(NodeId node) {
-    return entry(node).filter(entry -> time - entry.pulseNanos >= PULSE_OVERDUE_NANOS).isPresent();
+  boolean heartbeatIsOverdue(NodeId node) {
+    return entry(node)
+        .filter(entry -> time - entry.heartbeatNanos >= HEARTBEAT_OVERDUE_NANOS)
+        .isPresent();
   }
 
   /// Whether the node has kept responding to probes after its heartbeats stopped.
-  boolean answersOnly(NodeId node) {
+  boolean respondsOnlyToProbes(NodeId node) {
     return entry(node)
-        .filter(entry -> entry.answerNanos - entry.pulseNanos > SUSPECT_AFTER.toNanos())
+        .filter(entry -> entry.responseNanos - entry.heartbeatNanos > SUSPECT_AFTER.toNanos())
         .isPresent();
   }
 

@@ -13,8 +13,8 @@ import dev.millrace.model.cluster.NodeUsage;
 import dev.millrace.model.cluster.Partitions;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.Standing;
+import dev.millrace.net.LeadershipTerm;
 import dev.millrace.net.Registration;
-import dev.millrace.net.Term;
 import dev.millrace.net.member.PerNodeExecutor;
 import dev.millrace.net.member.SessionListener;
 import dev.millrace.wire.member.LocalProblems;
@@ -54,7 +54,7 @@ final class NodeWatch implements Registration {
   private static final Logger LOG = LoggerFactory.getLogger(NodeWatch.class);
 
   /// The latest information received from a node.
-  private static final class Heard {
+  private static final class LastReport {
     volatile @Nullable Ready ready;
     volatile NodeUsage usage = NodeUsage.UNKNOWN;
     volatile Duration roundTrip = Duration.ZERO;
@@ -77,12 +77,12 @@ final class NodeWatch implements Registration {
     }
   }
 
-  private final Term term;
+  private final LeadershipTerm term;
   private final NodeId self;
   private final SessionListener sessionListener;
   private final Clock clock;
   private final PerNodeExecutor probes = new PerNodeExecutor("probe");
-  private final Map<NodeId, Heard> heard = new ConcurrentHashMap<>();
+  private final Map<NodeId, LastReport> reports = new ConcurrentHashMap<>();
 
   @GuardedBy("this")
   private final NodeTable table;
@@ -99,7 +99,11 @@ final class NodeWatch implements Registration {
   private long epoch;
 
   NodeWatch(
-      Term term, NodeId self, SessionListener sessionListener, Duration lostAfter, Clock clock) {
+      LeadershipTerm term,
+      NodeId self,
+      SessionListener sessionListener,
+      Duration lostAfter,
+      Clock clock) {
     this.term = term;
     this.self = self;
     this.sessionListener = sessionListener;
@@ -121,7 +125,7 @@ final class NodeWatch implements Registration {
     Set<NodeId> ids = members.stream().map(Member::id).collect(Collectors.toSet());
     synchronized (this) {
       table.retain(ids);
-      heard.keySet().retainAll(ids);
+      reports.keySet().retainAll(ids);
       members.forEach(this::track);
       draw(members, revision, TokenRules.joinUntilMillis(registry), registry.masterKey().number());
     }
@@ -131,7 +135,7 @@ final class NodeWatch implements Registration {
   private synchronized void track(Member member) {
     Optional<Member> before = notice.map().member(member.id());
     Optional<Ready> session = sessionListener.session(member);
-    if (heard.putIfAbsent(member.id(), new Heard()) == null) {
+    if (reports.putIfAbsent(member.id(), new LastReport()) == null) {
       session.ifPresent(of(member.id())::said);
       boolean open =
           session.isPresent() && before.filter(old -> old.liveness() == Liveness.OPEN).isPresent();
@@ -155,8 +159,8 @@ final class NodeWatch implements Registration {
   }
 
   /// Returns a node's record. For a node that was just removed, returns a throwaway record.
-  private Heard of(NodeId node) {
-    return Objects.requireNonNullElseGet(heard.get(node), Heard::new);
+  private LastReport of(NodeId node) {
+    return Objects.requireNonNullElseGet(reports.get(node), LastReport::new);
   }
 
   /// Updates each node's liveness, and sends the probes that are due.
@@ -189,22 +193,22 @@ final class NodeWatch implements Registration {
         probes.start(member.id(), () -> probe(member, MapVersion.of(map)));
       }
     }
-    sessionListener.summon(
+    sessionListener.keepConnectedTo(
         map.members().stream().filter(member -> of(member.id()).summoned).toList());
   }
 
   private synchronized boolean isProbeDue(Member member, long mapEpoch) {
-    Heard node = of(member.id());
+    LastReport node = of(member.id());
     boolean urgent =
         member.liveness() != Liveness.LOST
-            && (table.pulseIsOverdue(member.id()) || node.mapEpoch != mapEpoch);
+            && (table.heartbeatIsOverdue(member.id()) || node.mapEpoch != mapEpoch);
     return node.probedEpoch != mapEpoch
         || clock.nanoTime() - node.probedNanos
             >= (urgent ? URGENT_PROBE_EVERY_NANOS : PROBE_EVERY_NANOS);
   }
 
   private void probe(Member member, MapVersion map) {
-    Heard node = of(member.id());
+    LastReport node = of(member.id());
     node.probedEpoch = map.epoch();
     node.probedNanos = clock.nanoTime();
     Probe.Report report;
@@ -222,8 +226,8 @@ final class NodeWatch implements Registration {
       node.busy = report.busy();
       node.clockAhead = Duration.ofMillis(report.clockMillis()).minusMillis(clock.currentMillis());
       synchronized (this) {
-        table.answered(member.id());
-        if (table.answersOnly(member.id())) {
+        table.recordResponse(member.id());
+        if (table.respondsOnlyToProbes(member.id())) {
           node.roundTrip = Duration.ofNanos(clock.nanoTime() - node.probedNanos);
         }
       }
@@ -246,16 +250,16 @@ final class NodeWatch implements Registration {
   synchronized void opened(NodeId node, Ready ready) {
     of(node).said(ready);
     of(node).localProblems = LocalProblems.NONE;
-    table.answered(node);
-    table.pulsed(node); // Don't count its first heartbeat as overdue.
+    table.recordResponse(node);
+    table.onHeartbeat(node); // Don't count its first heartbeat as overdue.
   }
 
-  synchronized void pulsed(NodeId id, Heartbeat.Pulse pulse) {
-    Heard node = of(id);
-    node.busy = pulse.condition().requests();
-    node.mapEpoch = pulse.condition().mapEpoch();
-    node.roundTrip = Duration.of(pulse.roundTripMicros(), ChronoUnit.MICROS);
-    table.pulsed(id);
+  synchronized void onHeartbeat(NodeId id, Heartbeat.Ping ping) {
+    LastReport node = of(id);
+    node.busy = ping.load().requests();
+    node.mapEpoch = ping.load().mapEpoch();
+    node.roundTrip = Duration.of(ping.roundTripMicros(), ChronoUnit.MICROS);
+    table.onHeartbeat(id);
   }
 
   ClusterMap map() {
@@ -271,11 +275,11 @@ final class NodeWatch implements Registration {
   }
 
   private synchronized NodeStatus status(Member member, boolean badLine) {
-    Heard node = of(member.id());
+    LastReport node = of(member.id());
     NodeStatus.Contact contact =
         new NodeStatus.Contact(
             table.age(member.id()),
-            !table.answersOnly(member.id()),
+            !table.respondsOnlyToProbes(member.id()),
             node.roundTrip,
             node.busy,
             badLine);
@@ -317,7 +321,7 @@ final class NodeWatch implements Registration {
     }
     return new Partitions(
         cuts,
-        open.stream().filter(node -> localProblems(node).crawls()).collect(Collectors.toSet()),
+        open.stream().filter(node -> localProblems(node).isVerySlow()).collect(Collectors.toSet()),
         open.stream().filter(node -> localProblems(node).homeHangs()).collect(Collectors.toSet()));
   }
 

@@ -59,10 +59,10 @@ final class TokenRules {
   }
 
   private static boolean isUsable(StoredToken token, long nowMillis) {
-    return flaw(token, nowMillis).isEmpty();
+    return rejectionReason(token, nowMillis).isEmpty();
   }
 
-  private static Optional<String> flaw(StoredToken token, long nowMillis) {
+  private static Optional<String> rejectionReason(StoredToken token, long nowMillis) {
     if (token.revoked()) {
       return Optional.of("it was revoked");
     } else if (token.info().usesLeft() == 0) {
@@ -106,7 +106,7 @@ final class TokenRules {
         find(registry, join.tokenId())
             .filter(known -> MessageDigest.isEqual(known.secretHash().toArray(), hash))
             .orElseThrow(() -> refusal("the cluster doesn't recognise it"));
-    Optional<String> flaw = flaw(token, nowMillis);
+    Optional<String> flaw = rejectionReason(token, nowMillis);
     if (flaw.isPresent()) {
       throw refusal(flaw.get());
     }

@@ -4,7 +4,7 @@ import dev.millrace.model.Extent;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.access.PartCalls;
 import dev.millrace.wire.access.PartCalls.Located;
 import dev.millrace.wire.access.PartCalls.Part;
@@ -36,7 +36,7 @@ final class PartPlacement {
       if (row == null || row.striped() || nodes.isEmpty()) {
         continue; // A stripe is already spread over many nodes.
       }
-      int frames = SealedChunk.frameCount(extent.lengthBytes());
+      int frames = EncryptedChunk.frameCount(extent.lengthBytes());
       for (int frame = 0; frame < frames && turn < FILE_PARTS; frame += PartCalls.FRAMES) {
         NodeId node = nodes.get(Math.floorMod((long) first + turn++, nodes.size()));
         if (!row.members().contains(node)) {

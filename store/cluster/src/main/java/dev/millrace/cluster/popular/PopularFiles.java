@@ -67,7 +67,7 @@ public final class PopularFiles {
 
   private static final int ORDERS_AT_A_TIME = 32;
 
-  private record Interest(long requests, long lastNanos) {}
+  private record RequestCount(long requests, long lastNanos) {}
 
   private final Catalog catalog;
   private final ClusterView view;
@@ -76,7 +76,7 @@ public final class PopularFiles {
 
   /// The download counts, ordered from the least to the most recently downloaded file.
   @GuardedBy("this")
-  private final LinkedHashMap<ObjectRef, Interest> interests = new LinkedHashMap<>();
+  private final LinkedHashMap<ObjectRef, RequestCount> requestCounts = new LinkedHashMap<>();
 
   /// Whether a file has become popular since the last placement.
   private final AtomicBoolean changed = new AtomicBoolean();
@@ -107,7 +107,7 @@ public final class PopularFiles {
         PartCalls.ASK,
         (caller, request) -> {
           procedures.admit(caller, Service.CATALOG);
-          return answer(request);
+          return response(request);
         });
   }
 
@@ -116,7 +116,7 @@ public final class PopularFiles {
     return Registration.of(serve(procedures), duties.start(Duty.POPULAR_FILES, this::step));
   }
 
-  private Spread answer(Request request) {
+  private Spread response(Request request) {
     long requests = count(request);
     List<Located> cached = new ArrayList<>();
     List<NodeId> open = openNodes();
@@ -133,12 +133,12 @@ public final class PopularFiles {
   }
 
   private synchronized long count(Request request) {
-    Interest before = interests.get(request.version());
+    RequestCount before = requestCounts.get(request.version());
     long requests = before == null ? 0 : before.requests();
     if (request.counts()) {
-      interests.putLast(request.version(), new Interest(++requests, clock.nanoTime()));
-      if (interests.size() > COUNTED_FILES) {
-        interests.pollFirstEntry();
+      requestCounts.putLast(request.version(), new RequestCount(++requests, clock.nanoTime()));
+      if (requestCounts.size() > COUNTED_FILES) {
+        requestCounts.pollFirstEntry();
       }
       if (requests == POPULAR_REQUESTS) {
         changed.set(true);
@@ -150,8 +150,10 @@ public final class PopularFiles {
 
   /// Returns the popular files, most recently requested first.
   private synchronized List<ObjectRef> popular() {
-    interests.values().removeIf(one -> clock.nanoTime() - one.lastNanos() > IDLE_TIMEOUT.toNanos());
-    return interests.reversed().entrySet().stream()
+    requestCounts
+        .values()
+        .removeIf(one -> clock.nanoTime() - one.lastNanos() > IDLE_TIMEOUT.toNanos());
+    return requestCounts.reversed().entrySet().stream()
         .filter(entry -> entry.getValue().requests() >= POPULAR_REQUESTS)
         .limit(SPREAD_FILES)
         .map(Map.Entry::getKey)
@@ -159,7 +161,7 @@ public final class PopularFiles {
   }
 
   private synchronized void forget(ObjectRef version) {
-    interests.remove(version);
+    requestCounts.remove(version);
   }
 
   /// Recomputes the placement if it is due, and sends orders to the nodes that lack a part.

@@ -66,18 +66,18 @@ final class Census {
   void step() {
     counting.lock();
     try {
-      List<VolumeFacts> volumes = worklist.next(List.of());
+      List<VolumeStatus> volumes = worklist.next(List.of());
       StorageHosts hosts = storage.hosts();
-      List<VolumeFacts> routine = new ArrayList<>();
-      for (VolumeFacts facts : volumes) {
-        List<StorageHost> holders = hosts.holders(facts.row());
-        if (canCount(facts, holders) && isDue(facts, holders)) {
+      List<VolumeStatus> routine = new ArrayList<>();
+      for (VolumeStatus status : volumes) {
+        List<StorageHost> holders = hosts.holders(status.row());
+        if (canCount(status, holders) && isDue(status, holders)) {
           // Revisit it later, in case it isn't counted now.
-          worklist.defer(facts.id());
-          if (isRoutine(facts, holders)) {
-            routine.add(facts);
+          worklist.defer(status.id());
+          if (isRoutine(status, holders)) {
+            routine.add(status);
           } else if (!Thread.currentThread().isInterrupted()) {
-            count(facts, holders);
+            count(status, holders);
             hosts = storage.hosts();
           }
         }
@@ -91,23 +91,23 @@ final class Census {
     }
   }
 
-  private boolean canCount(VolumeFacts facts, List<StorageHost> holders) {
-    return !volumeTable.isClaimed(facts.id()) && holders.stream().allMatch(StorageHost::ready);
+  private boolean canCount(VolumeStatus status, List<StorageHost> holders) {
+    return !volumeTable.isClaimed(status.id()) && holders.stream().allMatch(StorageHost::ready);
   }
 
   /// Whether a count of a large volume is due only because of writes, deletes or elapsed time. Such
   /// a count may find orphans, but isn't expected to find new losses.
-  private static boolean isRoutine(VolumeFacts facts, List<StorageHost> holders) {
-    return facts
+  private static boolean isRoutine(VolumeStatus status, List<StorageHost> holders) {
+    return status
             .count()
-            .filter(it -> it.named() >= MANY_CHUNKS && it.epoch() == facts.row().epoch())
+            .filter(it -> it.named() >= MANY_CHUNKS && it.epoch() == status.row().epoch())
             .isPresent()
         && holders.stream()
             .allMatch(host ->
-                facts
+                status
                     .verified(host)
                     .flatMap(
-                        copy -> host.holding(facts.row()).filter(now -> lacksTheSame(copy, now)))
+                        copy -> host.holding(status.row()).filter(now -> lacksTheSame(copy, now)))
                     .isPresent());
   }
 
@@ -122,28 +122,28 @@ final class Census {
 
   /// Runs a routine count unless the throttle forbids it. A failed count starts no pause, because
   /// its volume stays the oldest and would take every turn.
-  private void countUnlessBackingOff(VolumeFacts facts) {
+  private void countUnlessBackingOff(VolumeStatus status) {
     long startNanos = clock.nanoTime();
     if (startNanos - restEndNanos >= 0 && !Thread.currentThread().isInterrupted()) {
-      List<StorageHost> holders = storage.hosts().holders(facts.row());
-      if (canCount(facts, holders) && count(facts, holders)) {
+      List<StorageHost> holders = storage.hosts().holders(status.row());
+      if (canCount(status, holders) && count(status, holders)) {
         restEndNanos = clock.nanoTime() + REST_FACTOR * (clock.nanoTime() - startNanos);
       }
     }
   }
 
-  private boolean isDue(VolumeFacts facts, List<StorageHost> holders) {
-    CensusResult count = facts.count().orElse(null);
+  private boolean isDue(VolumeStatus status, List<StorageHost> holders) {
+    CensusResult count = status.count().orElse(null);
     return count == null
-        || count.epoch() != facts.row().epoch()
-        || count.fingerprint() != facts.demand().fingerprint()
+        || count.epoch() != status.row().epoch()
+        || count.fingerprint() != status.demand().fingerprint()
         || count.copies().size() != holders.size()
         || clock.nanoTime() - count.takenNanos() >= AT_LEAST_EVERY.toNanos()
         || !holders.stream()
             .allMatch(host ->
-                facts
+                status
                     .copy(host)
-                    .filter(copy -> unchanged(copy, host.holding(facts.row())))
+                    .filter(copy -> unchanged(copy, host.holding(status.row())))
                     .isPresent());
   }
 
@@ -158,25 +158,25 @@ final class Census {
   }
 
   /// Counts one volume, and returns whether that succeeded.
-  private boolean count(VolumeFacts facts, List<StorageHost> holders) {
+  private boolean count(VolumeStatus status, List<StorageHost> holders) {
     try {
-      ChunkSurvey survey = ChunkSurvey.take(facts.row(), holders, catalog, storage);
+      ChunkSurvey survey = ChunkSurvey.take(status.row(), holders, catalog, storage);
       CensusResult count =
-          survey.count(facts.row(), holders, facts.demand().fingerprint(), clock.nanoTime());
-      volumeTable.counted(facts.id(), count);
+          survey.count(status.row(), holders, status.demand().fingerprint(), clock.nanoTime());
+      volumeTable.counted(status.id(), count);
       ChunkSet stored =
           holders.stream()
-              .flatMap(host -> host.holding(facts.row()).stream())
+              .flatMap(host -> host.holding(status.row()).stream())
               .map(Inventory.Holding::someDamaged)
-              .reduce(survey.atAny(facts.row().members()), ChunkSet::plus);
-      unnamed.accept(facts.id(), stored.minus(survey.named()));
+              .reduce(survey.atAny(status.row().members()), ChunkSet::plus);
+      unnamed.accept(status.id(), stored.minus(survey.named()));
       count
           .copies()
           .forEach((node, copy) -> {
-            if (!copy.complete() && facts.row().members().contains(node)) {
+            if (!copy.complete() && status.row().members().contains(node)) {
               LOG.warn(
                   "event=copy-incomplete volume={} node={} lacking={} chunks={}",
-                  facts.id(),
+                  status.id(),
                   node,
                   copy.lacking(),
                   count.named());
@@ -184,7 +184,7 @@ final class Census {
           });
       return true;
     } catch (MillraceException e) {
-      LOG.info("event=census-failed volume={} reason=\"{}\"", facts.id(), e.getMessage());
+      LOG.info("event=census-failed volume={} reason=\"{}\"", status.id(), e.getMessage());
       DutyRun.failed(e);
       return false;
     }

@@ -12,7 +12,7 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.ChunkReaders;
 import dev.millrace.net.GarbageHold;
-import dev.millrace.net.LongSteps;
+import dev.millrace.net.LongStepProtection;
 import dev.millrace.net.Registration;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.net.duty.DutyRun;
@@ -64,7 +64,7 @@ final class ClusterGarbageCollector {
       ChunkReaders readers,
       Clock clock) {
     this.readers =
-        GarbageHold.around(
+        GarbageHold.wrap(
             readers,
             catalog,
             () -> !storage.hosts().where(host -> host.ready() && host.roomBytes() == 0).isEmpty());
@@ -111,7 +111,7 @@ final class ClusterGarbageCollector {
   }
 
   private void sweep(VolumeId volume, ChunkSet chunks) {
-    if (LongSteps.areRunning(catalog, clock)) {
+    if (LongStepProtection.areRunning(catalog, clock)) {
       return; // A later census finds the chunks again, if they are still orphans.
     }
     Set<ChunkId> condemned = catalog.execute(new CatalogCommand.CondemnChunks(chunks.ids(volume)));
@@ -124,7 +124,7 @@ final class ClusterGarbageCollector {
   ///
   /// @return false if it should be retried later
   private boolean free(VolumeId volume, Collection<ChunkId> chunks) {
-    Volume row = volumeTable.find(volume).map(VolumeFacts::row).orElse(null);
+    Volume row = volumeTable.find(volume).map(VolumeStatus::row).orElse(null);
     if (row == null) {
       return true;
     }

@@ -53,11 +53,12 @@ final class Decommissioning {
         refuseLastShards(host.get());
         refuseLastCopy(host.get());
       }
-      Optional<String> obstacle = obstacle(node, hosts);
+      Optional<String> obstacle = blockingReason(node, hosts);
       if (obstacle.isPresent()
           && !hosts.where(other -> other.presence() == StorageHost.Presence.DOUBTFUL).isEmpty()) {
         throw new MillraceException(
-            ErrorCode.UNAVAILABLE, "drain: " + hosts.obstacles() + ": try again in a moment");
+            ErrorCode.UNAVAILABLE,
+            "drain: " + hosts.shortfallReasons() + ": try again in a moment");
       }
       if (obstacle.isPresent()) {
         throw refusal(
@@ -88,14 +89,14 @@ final class Decommissioning {
   }
 
   /// Returns the reason why a node's volumes can't all be moved, or empty if they can.
-  private Optional<String> obstacle(NodeId node, StorageHosts hosts) {
+  private Optional<String> blockingReason(NodeId node, StorageHosts hosts) {
     if (hosts.where(host -> host.serving() && !host.id().equals(node)).isEmpty()) {
       return Optional.of("it is the last storage node, and has the last copy of everything");
     }
     RepairPlanner planner = repairs.planner(hosts);
-    for (VolumeFacts facts : needed(node).toList()) {
-      if (!planner.fitsWithout(facts, node)) {
-        StoragePolicy policy = facts.demanded(hosts);
+    for (VolumeStatus status : needed(node).toList()) {
+      if (!planner.fitsWithout(status, node)) {
+        StoragePolicy policy = status.demanded(hosts);
         return Optional.of(
             "the policy %s needs free space in %s of the other failure domains"
                 .formatted(policy, hosts.target(policy)));
@@ -105,10 +106,10 @@ final class Decommissioning {
   }
 
   /// Returns a node's volumes, excluding lost volumes that have no referenced chunks.
-  private Stream<VolumeFacts> needed(NodeId node) {
+  private Stream<VolumeStatus> needed(NodeId node) {
     return volumeTable
         .of(node)
-        .filter(facts -> facts.row().state() != Volume.State.LOST || !facts.unused());
+        .filter(status -> status.row().state() != Volume.State.LOST || !status.unused());
   }
 
   void checkRemoval(NodeId node, boolean lost) {
@@ -127,7 +128,7 @@ final class Decommissioning {
           "it still holds copies: run 'millrace drain %s' first, or add --lost if it will not come back"
               .formatted(node.brief()));
     }
-    storage.ask(node);
+    storage.requestInventory(node);
     if (storage.hosts().host(node).flatMap(StorageHost::inventory).isPresent()) {
       throw refusal(
           node,
@@ -144,7 +145,7 @@ final class Decommissioning {
       storage
           .hosts()
           .where(other -> !other.lost() && !other.id().equals(host.id()))
-          .forEach(other -> storage.ask(other.id()));
+          .forEach(other -> storage.requestInventory(other.id()));
       census.step();
       if (mayHoldLastCopy(host)) {
         throw lastCopy(host);
@@ -155,14 +156,14 @@ final class Decommissioning {
   private boolean mayHoldLastCopy(StorageHost host) {
     StorageHosts hosts = storage.hosts();
     boolean counted = host.lost() && !ledger.read().counting();
-    for (VolumeFacts facts : needed(host.id()).toList()) {
+    for (VolumeStatus status : needed(host.id()).toList()) {
       boolean elsewhere =
-          hosts.members(facts.row()).stream()
+          hosts.members(status.row()).stream()
                   .filter(other ->
-                      !other.id().equals(host.id()) && other.ready() && facts.completeAt(other))
+                      !other.id().equals(host.id()) && other.ready() && status.completeAt(other))
                   .count()
-              >= facts.row().policy().needed();
-      if (!elsewhere && (!counted || facts.demand().lost())) {
+              >= status.row().policy().needed();
+      if (!elsewhere && (!counted || status.demand().lost())) {
         return true;
       }
     }
@@ -173,7 +174,7 @@ final class Decommissioning {
   /// that still has the shards they need.
   private void refuseLastShards(StorageHost host) {
     if (volumeTable.all().stream()
-        .anyMatch(facts -> facts.row().striped() && facts.demand().lost())) {
+        .anyMatch(status -> status.row().striped() && status.demand().lost())) {
       throw lastCopy(host);
     }
   }
@@ -205,9 +206,9 @@ final class Decommissioning {
   /// Whether a node still has stray copies that are being deleted or may be needed.
   private boolean keepsCopies(StorageHost host) {
     return volumeTable.all().stream()
-        .anyMatch(facts ->
-            host.holding(facts.id()).isPresent()
-                && (volumeTable.isClaimed(facts.id()) || !sufficient(facts)));
+        .anyMatch(status ->
+            host.holding(status.id()).isPresent()
+                && (volumeTable.isClaimed(status.id()) || !sufficient(status)));
   }
 
   /// Whether a node still has stray parts of an erasure-coded volume that are being deleted or may
@@ -215,20 +216,22 @@ final class Decommissioning {
   private boolean keepsShards(StorageHost host) {
     StorageHosts hosts = storage.hosts();
     return volumeTable.all().stream()
-        .filter(facts ->
-            volumeTable.isClaimed(facts.id())
-                || facts.count().isEmpty()
-                || facts.unreadableCount() > 0)
-        .flatMap(facts ->
-            (facts.row().striped() ? hosts.parts(facts.id()) : hosts.shards(facts.id())).stream())
+        .filter(status ->
+            volumeTable.isClaimed(status.id())
+                || status.count().isEmpty()
+                || status.unreadableCount() > 0)
+        .flatMap(status ->
+            (status.row().striped() ? hosts.parts(status.id()) : hosts.shards(status.id()))
+                .stream())
         .anyMatch(part -> part.node().equals(host.id()));
   }
 
   /// Whether some member has every chunk that still exists, so that no stray copy is needed.
-  private boolean sufficient(VolumeFacts facts) {
-    return storage.hosts().members(facts.row()).stream()
+  private boolean sufficient(VolumeStatus status) {
+    return storage.hosts().members(status.row()).stream()
         .anyMatch(member ->
-            facts.copy(member).isPresent() && facts.lacking(member) <= facts.unreadableCount());
+            status.copy(member).isPresent()
+                && status.missingChunkCount(member) <= status.unreadableCount());
   }
 
   private static List<StorageHost> draining(StorageHosts hosts) {
@@ -239,7 +242,7 @@ final class Decommissioning {
     StorageHosts hosts = storage.hosts();
     return draining(hosts).stream()
         .flatMap(host ->
-            obstacle(host.id(), hosts).stream()
+            blockingReason(host.id(), hosts).stream()
                 .map(why ->
                     new Problem(
                         "node " + host.id().brief() + " can't finish draining: " + why,

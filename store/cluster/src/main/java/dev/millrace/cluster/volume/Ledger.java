@@ -15,7 +15,7 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.cluster.Redundancy;
 import dev.millrace.net.Catalog;
-import dev.millrace.wire.seal.KeyFingerprint;
+import dev.millrace.wire.crypto.KeyFingerprint;
 import dev.millrace.wire.volume.ChunkSet;
 import java.time.Duration;
 import java.util.Comparator;
@@ -62,7 +62,7 @@ final class Ledger {
     int masterDomains();
 
     /// Looks up a chunk's volume, which may have been created after the count began.
-    Optional<VolumeFacts> volume(VolumeId id);
+    Optional<VolumeStatus> volume(VolumeId id);
 
     /// Records the redundancy that a volume's versions require.
     void demanded(VolumeId id, RedundancyDemand demand);
@@ -101,7 +101,7 @@ final class Ledger {
       List<NodeId> silent,
       List<NodeId> lost,
       Map<BucketName, StoragePolicy> policies,
-      Map<VolumeId, Flaw> flawed) {
+      Map<VolumeId, VolumeDeficit> flawed) {
     /// Returns the parts of the basis in which a change triggers a count immediately.
     List<Object> outline() {
       return List.of(
@@ -111,20 +111,23 @@ final class Ledger {
           lost,
           policies,
           flawed.isEmpty(),
-          flawed.values().stream().filter(Flaw::endangered).map(Flaw::volume).toList());
+          flawed.values().stream()
+              .filter(VolumeDeficit::endangered)
+              .map(VolumeDeficit::volume)
+              .toList());
     }
 
     boolean known() {
       return silent.isEmpty()
           && flawed.values().stream()
-              .allMatch(flaw -> !flaw.gaps().containsValue(Optional.empty()));
+              .allMatch(deficit -> !deficit.gaps().containsValue(Optional.empty()));
     }
   }
 
   /// Describes a volume that isn't known to have all its copies.
   ///
   /// @param gaps the missing chunks of each member that isn't lost, or empty if they are unknown
-  private record Flaw(
+  private record VolumeDeficit(
       VolumeId volume, Map<NodeId, Optional<Gap>> gaps, boolean settled, boolean endangered) {}
 
   /// The chunks that a copy lacks. The components are as in [CensusResult.Copy].
@@ -132,7 +135,7 @@ final class Ledger {
     static final Gap NONE = new Gap(0, ChunkSet.EMPTY);
   }
 
-  private record Last(
+  private record LastCount(
       Basis basis,
       long index,
       RedundancyCount.Result figures,
@@ -162,12 +165,12 @@ final class Ledger {
   private final Catalog catalog;
   private final VolumeTable volumeTable;
   private final StorageControl storage;
-  private final VolumeView<Flaw> flaws;
+  private final VolumeView<VolumeDeficit> deficits;
   private final Scope scope;
   private final Clock clock;
   private final ReentrantLock counting = new ReentrantLock();
   private volatile Predicate<KeyFingerprint> hasKey = _ -> true;
-  private volatile @Nullable Last last;
+  private volatile @Nullable LastCount last;
   private volatile @Nullable Policies policies;
 
   Ledger(
@@ -175,7 +178,7 @@ final class Ledger {
     this.catalog = catalog;
     this.volumeTable = volumeTable;
     this.storage = storage;
-    this.flaws = new VolumeView<>(volumeTable, storage, Ledger::flaw);
+    this.deficits = new VolumeView<>(volumeTable, storage, Ledger::deficit);
     this.scope = scope;
     this.clock = clock;
   }
@@ -190,7 +193,7 @@ final class Ledger {
     refresh(this::isDue);
   }
 
-  private boolean isDue(Last known) {
+  private boolean isDue(LastCount known) {
     Duration idle = Duration.ofNanos(clock.nanoTime() - known.endNanos());
     if (idle.compareTo(known.took()) < 0) {
       return false;
@@ -206,7 +209,7 @@ final class Ledger {
     return idle.compareTo(pause) >= 0 && isStale(known, basis);
   }
 
-  private boolean isStale(Last known, Basis basis) {
+  private boolean isStale(LastCount known, Basis basis) {
     // A copy's state may have been unknown only briefly, in the middle of the count.
     return known.index() != scope.changes()
         || (known.figures().unknown() && basis.known())
@@ -215,7 +218,7 @@ final class Ledger {
 
   /// Returns the figures, recounting first if they are outdated and a count is quick.
   Reading read() {
-    Last known = last;
+    LastCount known = last;
     if (known != null && known.quick()) {
       refresh(before -> isStale(before, basis()));
     }
@@ -234,7 +237,7 @@ final class Ledger {
 
   /// Returns the latest figures, without waiting for a count.
   Reading lastReading() {
-    Last known = last;
+    LastCount known = last;
     if (known == null) {
       return new Reading(RedundancyCount.Result.NOTHING, true, 0, List.of());
     }
@@ -253,7 +256,7 @@ final class Ledger {
   /// Whether a count is quick enough to run without being requested. Before the first count, this
   /// is true if all versions fit on one page.
   boolean isQuick() {
-    Last known = last;
+    LastCount known = last;
     return known == null ? versionsAfter(Optional.empty()).last() : known.quick();
   }
 
@@ -261,10 +264,10 @@ final class Ledger {
     return catalog.query(CatalogQuery.VersionsToRewrap.ofAnyKey(after));
   }
 
-  private void refresh(Predicate<Last> due) {
+  private void refresh(Predicate<LastCount> due) {
     counting.lock();
     try {
-      Last known = last;
+      LastCount known = last;
       if (known == null || due.test(known)) {
         last = count();
       }
@@ -273,14 +276,14 @@ final class Ledger {
     }
   }
 
-  private Last count() {
+  private LastCount count() {
     long startNanos = clock.nanoTime();
     long index = scope.changes();
     volumeTable.reload();
-    Map<VolumeId, Flaw> flawed = flaws.get();
+    Map<VolumeId, VolumeDeficit> flawed = deficits.get();
     StorageHosts hosts = storage.hosts();
     Basis basis = basis(flawed, hosts);
-    List<VolumeFacts> before = volumeTable.all();
+    List<VolumeStatus> before = volumeTable.all();
     RedundancyCount tally = new RedundancyCount(hosts, basis.masterDomains(), scope::volume);
     Optional<ObjectRef> after = Optional.empty();
     do {
@@ -299,10 +302,10 @@ final class Ledger {
     } while (after.isPresent());
     Set<StoragePolicy> inUse = Set.copyOf(basis.policies().values());
     if (basis.policies().equals(policies())) {
-      before.forEach(facts -> scope.demanded(facts.id(), tally.demand(facts, inUse)));
+      before.forEach(status -> scope.demanded(status.id(), tally.demand(status, inUse)));
     }
     long now = clock.nanoTime();
-    return new Last(
+    return new LastCount(
         basis,
         index,
         tally.result(),
@@ -311,33 +314,35 @@ final class Ledger {
         Duration.ofNanos(now - startNanos));
   }
 
-  private static Optional<Flaw> flaw(VolumeFacts facts, StorageHosts hosts) {
+  private static Optional<VolumeDeficit> deficit(VolumeStatus status, StorageHosts hosts) {
     List<StorageHost> present =
-        hosts.members(facts.row()).stream().filter(host -> !host.lost()).toList();
+        hosts.members(status.row()).stream().filter(host -> !host.lost()).toList();
     Map<NodeId, Optional<Gap>> gaps = new HashMap<>();
     present.forEach(host ->
         gaps.put(
-            host.id(), facts.verified(host).map(copy -> new Gap(copy.lacking(), copy.missing()))));
-    StoragePolicy policy = facts.demanded(hosts);
-    boolean changing = !policy.equals(facts.row().policy()) || facts.conversion(hosts).isPresent();
+            host.id(), status.verified(host).map(copy -> new Gap(copy.lacking(), copy.missing()))));
+    StoragePolicy policy = status.demanded(hosts);
+    boolean changing =
+        !policy.equals(status.row().policy()) || status.conversion(hosts).isPresent();
     if (!changing
         && hosts.copies(policy, present) >= hosts.target(policy)
         && gaps.values().stream().allMatch(Optional.of(Gap.NONE)::equals)) {
       return Optional.empty();
     }
     boolean settled =
-        facts
+        status
             .count()
-            .filter(count -> count.settled() && count.epoch() == facts.row().epoch())
+            .filter(count -> count.settled() && count.epoch() == status.row().epoch())
             .isPresent();
-    return Optional.of(new Flaw(facts.id(), gaps, changing && settled, facts.endangered(hosts)));
+    return Optional.of(
+        new VolumeDeficit(status.id(), gaps, changing && settled, status.isAtRisk(hosts)));
   }
 
   private Basis basis() {
-    return basis(flaws.get(), storage.hosts());
+    return basis(deficits.get(), storage.hosts());
   }
 
-  private Basis basis(Map<VolumeId, Flaw> flawed, StorageHosts hosts) {
+  private Basis basis(Map<VolumeId, VolumeDeficit> flawed, StorageHosts hosts) {
     return new Basis(
         hosts.domains(),
         scope.masterDomains(),

@@ -16,7 +16,7 @@ import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.Standing;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.VolumeService;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +84,7 @@ public final class MachineLedger {
         VolumeView.where(
             volumeTable,
             storage,
-            (facts, hosts) -> hosts.members(facts.row()).stream().noneMatch(facts::completeAt));
+            (status, hosts) -> hosts.members(status.row()).stream().noneMatch(status::completeAt));
     this.ledger = new Ledger(catalog, volumeTable, storage, new MachineScope(), clock);
   }
 
@@ -102,8 +102,8 @@ public final class MachineLedger {
     /// Takes a census if the volume hasn't been counted, because writers create volumes without
     /// telling this ledger.
     @Override
-    public Optional<VolumeFacts> volume(VolumeId id) {
-      if (volumeTable.find(id).flatMap(VolumeFacts::count).isEmpty()) {
+    public Optional<VolumeStatus> volume(VolumeId id) {
+      if (volumeTable.find(id).flatMap(VolumeStatus::count).isEmpty()) {
         takeCensus();
       }
       return volumeTable.find(id);
@@ -154,7 +154,7 @@ public final class MachineLedger {
   ///   is recounted
   public LedgerReport report(boolean current) {
     Ledger.Reading reading = lock(current) ? countAndUnlock() : ledger.lastReading();
-    List<Problem> problems = new ArrayList<>(Advice.ofMachine(reading, storage.hosts()));
+    List<Problem> problems = new ArrayList<>(StorageProblems.ofMachine(reading, storage.hosts()));
     problems.add(ONE_COPY);
     return new LedgerReport(
         reading.redundancy(new Redundancy.Repairing(0, 0, 0, Duration.ZERO)), problems);
@@ -175,7 +175,7 @@ public final class MachineLedger {
   private Ledger.Reading countAndUnlock() {
     try {
       for (int attempt = 1; ; attempt++) {
-        storage.ask(node);
+        storage.requestInventory(node);
         takeCensus();
         Ledger.Reading reading = ledger.await();
         if (!reading.counting() || attempt == ATTEMPTS) {

@@ -5,7 +5,7 @@ import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.cluster.Lease;
-import dev.millrace.net.Term;
+import dev.millrace.net.LeadershipTerm;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.OrphanNote;
 import java.time.Duration;
@@ -27,7 +27,7 @@ import java.util.function.BiConsumer;
 /// leader continues from those ages, unless it is in a different lineage, because a restored
 /// catalog may have lost the commits that referenced the chunks.
 ///
-/// [#sighted] is thread-safe, but only one thread may call [#step].
+/// [#recordUnreferenced] is thread-safe, but only one thread may call [#step].
 final class OrphanAges {
   /// The name of the lease row whose holder field stores the [OrphanNote]. Masters on earlier
   /// releases store such a row and ignore it, and its epoch prevents a delayed command from
@@ -44,14 +44,14 @@ final class OrphanAges {
   private static final int MAX_MARKS = 64 * ChunkSet.BUCKETS;
 
   /// The chunks of a volume that have been unreferenced in every census since `sinceNanos`.
-  private record Unnamed(ChunkSet chunks, long sinceNanos) {}
+  private record UnreferencedChunks(ChunkSet chunks, long sinceNanos) {}
 
   /// A volume's orphans, as saved by an earlier leader.
   private record Inherited(Set<Long> marks, long sinceNanos) {}
 
-  private final Term term;
+  private final LeadershipTerm term;
   private final Clock clock;
-  private final Map<VolumeId, Unnamed> unnamed = new ConcurrentHashMap<>();
+  private final Map<VolumeId, UnreferencedChunks> unreferencedChunks = new ConcurrentHashMap<>();
 
   /// The inherited orphans that no census has found yet. They are discarded when this leader first
   /// saves its own note.
@@ -61,20 +61,20 @@ final class OrphanAges {
   private long epoch;
   private long notedNanos;
 
-  OrphanAges(Term term, Clock clock) {
+  OrphanAges(LeadershipTerm term, Clock clock) {
     this.term = term;
     this.clock = clock;
   }
 
   /// Records the unreferenced chunks that a census found. While older orphans remain in the volume,
   /// newer ones aren't tracked.
-  void sighted(VolumeId volume, ChunkSet chunks) {
-    unnamed.merge(
+  void recordUnreferenced(VolumeId volume, ChunkSet chunks) {
+    unreferencedChunks.merge(
         volume,
-        new Unnamed(chunks, clock.nanoTime()),
+        new UnreferencedChunks(chunks, clock.nanoTime()),
         (before, now) -> {
           ChunkSet still = before.chunks().within(chunks);
-          return still.isEmpty() ? now : new Unnamed(still, before.sinceNanos());
+          return still.isEmpty() ? now : new UnreferencedChunks(still, before.sinceNanos());
         });
   }
 
@@ -85,8 +85,9 @@ final class OrphanAges {
       load();
     }
     inherited.entrySet().removeIf(entry -> adopt(entry.getKey(), entry.getValue()));
-    unnamed.forEach((volume, old) -> {
-      if (clock.nanoTime() - old.sinceNanos() >= age.toNanos() && unnamed.remove(volume, old)) {
+    unreferencedChunks.forEach((volume, old) -> {
+      if (clock.nanoTime() - old.sinceNanos() >= age.toNanos()
+          && unreferencedChunks.remove(volume, old)) {
         sweep.accept(volume, old.chunks());
       }
     });
@@ -119,26 +120,28 @@ final class OrphanAges {
   ///
   /// @return false if no census has found any of them yet
   private boolean adopt(VolumeId volume, Inherited earlier) {
-    Unnamed seen = unnamed.get(volume);
+    UnreferencedChunks seen = unreferencedChunks.get(volume);
     if (seen == null) {
       return false;
     }
     ChunkSet old = seen.chunks().marked(earlier.marks());
-    return !old.isEmpty() && unnamed.replace(volume, seen, new Unnamed(old, earlier.sinceNanos()));
+    return !old.isEmpty()
+        && unreferencedChunks.replace(
+            volume, seen, new UnreferencedChunks(old, earlier.sinceNanos()));
   }
 
   /// Returns the oldest orphans, as many as fit in a note.
   private List<OrphanNote.Entry> oldest() {
     long now = clock.nanoTime();
-    List<Map.Entry<VolumeId, Unnamed>> waiting =
-        unnamed.entrySet().stream()
+    List<Map.Entry<VolumeId, UnreferencedChunks>> waiting =
+        unreferencedChunks.entrySet().stream()
             .filter(entry -> !entry.getValue().chunks().isEmpty())
             .sorted(Comparator.comparingLong(entry -> entry.getValue().sinceNanos() - now))
             .limit(MAX_VOLUMES)
             .toList();
     List<OrphanNote.Entry> entries = new ArrayList<>();
     int room = MAX_MARKS;
-    for (Map.Entry<VolumeId, Unnamed> entry : waiting) {
+    for (Map.Entry<VolumeId, UnreferencedChunks> entry : waiting) {
       Set<Long> marks = entry.getValue().chunks().marks();
       room -= marks.size();
       if (room < 0) {

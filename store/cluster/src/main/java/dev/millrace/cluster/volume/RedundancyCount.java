@@ -9,8 +9,8 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.UploadPart;
 import dev.millrace.model.VolumeId;
-import dev.millrace.wire.seal.KeyFingerprint;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.KeyFingerprint;
+import dev.millrace.wire.crypto.MasterKeys;
 import dev.millrace.wire.volume.ChunkSet;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -64,8 +64,8 @@ final class RedundancyCount {
 
   private final StorageHosts hosts;
   private final int masterDomains;
-  private final Function<VolumeId, Optional<VolumeFacts>> lookUp;
-  private final Map<VolumeId, Account> accounts = new HashMap<>();
+  private final Function<VolumeId, Optional<VolumeStatus>> lookUp;
+  private final Map<VolumeId, VolumeTally> tallies = new HashMap<>();
   private final Map<Grade, Long> counts = new EnumMap<>(Grade.class);
   private final List<String> losses = new ArrayList<>();
   private final Map<KeyFingerprint, String> masterKeys = new HashMap<>();
@@ -75,7 +75,7 @@ final class RedundancyCount {
 
   /// @param masterDomains the number of failure domains that have a voter that isn't lost
   RedundancyCount(
-      StorageHosts hosts, int masterDomains, Function<VolumeId, Optional<VolumeFacts>> lookUp) {
+      StorageHosts hosts, int masterDomains, Function<VolumeId, Optional<VolumeStatus>> lookUp) {
     this.hosts = hosts;
     this.masterDomains = masterDomains;
     this.lookUp = lookUp;
@@ -83,7 +83,7 @@ final class RedundancyCount {
   }
 
   /// The information accumulated about one volume during the count.
-  private final class Account {
+  private final class VolumeTally {
     private final List<StorageHost> members = new ArrayList<>();
     private final Map<NodeId, CensusResult.Copy> incomplete = new HashMap<>();
 
@@ -102,18 +102,18 @@ final class RedundancyCount {
     /// The policy under which the volume is currently stored.
     private final StoragePolicy layout;
 
-    private final Optional<VolumeFacts> found;
+    private final Optional<VolumeStatus> found;
 
-    Account(VolumeId volume) {
+    VolumeTally(VolumeId volume) {
       found = lookUp.apply(volume);
-      layout = found.map(facts -> facts.row().policy()).orElse(StoragePolicy.AUTO);
-      found.ifPresent(facts ->
-          hosts.members(facts.row()).stream()
+      layout = found.map(status -> status.row().policy()).orElse(StoragePolicy.AUTO);
+      found.ifPresent(status ->
+          hosts.members(status.row()).stream()
               .filter(host -> !host.lost())
               .forEach(host -> {
                 members.add(host);
-                unknown |= facts.verified(host).isEmpty();
-                facts
+                unknown |= status.verified(host).isEmpty();
+                status
                     .copy(host)
                     .filter(copy -> !copy.complete())
                     .ifPresent(copy -> incomplete.put(host.id(), copy));
@@ -138,7 +138,7 @@ final class RedundancyCount {
     boolean isReadable(Extent chunk) {
       List<StorageHost> holders =
           members.stream().filter(host -> has(host, chunk.chunk().local())).toList();
-      return found.filter(facts -> facts.isReadable(chunk, holders)).isPresent();
+      return found.filter(status -> status.isReadable(chunk, holders)).isPresent();
     }
 
     private boolean has(StorageHost host, long local) {
@@ -156,14 +156,14 @@ final class RedundancyCount {
     Grade worst = Grade.COMPLETE;
     if (version.stored().content() instanceof Content.Chunked chunked) {
       for (Extent extent : chunked.manifest().extents()) {
-        Account account = accounts.computeIfAbsent(extent.chunk().volume(), Account::new);
-        Grade grade = account.add(extent.chunk().local(), policy);
-        account.lost |= shown && grade == Grade.LOST;
-        if (grade == Grade.LOST && account.isReadable(extent)) {
+        VolumeTally tally = tallies.computeIfAbsent(extent.chunk().volume(), VolumeTally::new);
+        Grade grade = tally.add(extent.chunk().local(), policy);
+        tally.lost |= shown && grade == Grade.LOST;
+        if (grade == Grade.LOST && tally.isReadable(extent)) {
           grade = Grade.AT_RISK;
         }
-        (own ? account.own : account.asked).add(policy);
-        converted &= !StoragePolicy.needsConversion(account.layout, policy);
+        (own ? tally.own : tally.asked).add(policy);
+        converted &= !StoragePolicy.needsConversion(tally.layout, policy);
         worst = grade.compareTo(worst) > 0 ? grade : worst;
       }
     } else if (shown
@@ -247,14 +247,14 @@ final class RedundancyCount {
   ///
   /// @param before the volume's state before the first version was read
   /// @param inUse the policies of all buckets
-  RedundancyDemand demand(VolumeFacts before, Set<StoragePolicy> inUse) {
+  RedundancyDemand demand(VolumeStatus before, Set<StoragePolicy> inUse) {
     OptionalLong settled =
         before.count().stream()
             .filter(CensusResult::settled)
             .mapToLong(CensusResult::epoch)
             .findAny();
-    Account account = accounts.get(before.id());
-    if (account == null) {
+    VolumeTally tally = tallies.get(before.id());
+    if (tally == null) {
       return new RedundancyDemand(
           inUse.contains(before.row().policy()) ? Set.of() : Set.of(StoragePolicy.AUTO),
           Set.of(),
@@ -263,24 +263,24 @@ final class RedundancyCount {
           false);
     }
     return new RedundancyDemand(
-        policies(account), account.asked, account.fingerprint, settled, account.lost);
+        policies(tally), tally.asked, tally.fingerprint, settled, tally.lost);
   }
 
   /// Chooses between replication and erasure coding for a volume whose versions need both. If a
   /// user bucket needs the volume's current form, the volume keeps it, and the other versions are
   /// rewritten elsewhere. Until then, a replicated volume must have enough copies for those
   /// versions too. System buckets accept stripes that survive as many failures as their own policy.
-  private Set<StoragePolicy> policies(Account account) {
-    StoragePolicy layout = account.layout;
+  private Set<StoragePolicy> policies(VolumeTally tally) {
+    StoragePolicy layout = tally.layout;
     if (isStripes(layout)
-        && account.asked.contains(layout)
-        && account.own.stream().allMatch(it -> losses(it) <= losses(layout))) {
+        && tally.asked.contains(layout)
+        && tally.own.stream().allMatch(it -> losses(it) <= losses(layout))) {
       return Set.of(layout);
     }
-    Set<StoragePolicy> all = new HashSet<>(account.grades.keySet());
+    Set<StoragePolicy> all = new HashSet<>(tally.grades.keySet());
     List<StoragePolicy> stripes = all.stream().filter(RedundancyCount::isStripes).toList();
     int parity = stripes.stream().mapToInt(this::losses).max().orElse(-1);
-    if (account.asked.stream().allMatch(RedundancyCount::isStripes)
+    if (tally.asked.stream().allMatch(RedundancyCount::isStripes)
         && all.stream().allMatch(it -> losses(it) <= parity)) {
       return Set.copyOf(stripes);
     }

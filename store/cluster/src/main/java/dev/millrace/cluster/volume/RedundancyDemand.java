@@ -8,14 +8,15 @@ import java.util.Set;
 ///
 /// @param policies the policies that the volume must satisfy. Replication takes precedence over
 ///   erasure coding
-/// @param asked the unmodified policies of the user buckets that have chunks in the volume
+/// @param userBucketPolicies the unmodified policies of the user buckets that have chunks in the
+///   volume
 /// @param fingerprint a hash that changes when versions are added or removed
 /// @param settledEpoch the epoch in which the volume was [CensusResult#settled] before the versions
 ///   were read, which proves that no version was missed
 /// @param lost whether a user's version is missing a chunk from this volume
 record RedundancyDemand(
     Set<StoragePolicy> policies,
-    Set<StoragePolicy> asked,
+    Set<StoragePolicy> userBucketPolicies,
     long fingerprint,
     OptionalLong settledEpoch,
     boolean lost) {
@@ -24,7 +25,7 @@ record RedundancyDemand(
 
   RedundancyDemand {
     policies = Set.copyOf(policies);
-    asked = Set.copyOf(asked);
+    userBucketPolicies = Set.copyOf(userBucketPolicies);
   }
 
   boolean hasStripes() {

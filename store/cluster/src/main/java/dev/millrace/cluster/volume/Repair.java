@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Executes one [Move]. It is safe to stop after any step, because the next plan starts from the
-/// volume's actual state.
+/// Executes one [VolumeMove]. It is safe to stop after any step, because the next plan starts from
+/// the volume's actual state.
 ///
 /// 1. The volume is closed in a new epoch, through the Raft log.
 /// 2. All its copies are fenced, so that no write from an older epoch can be acknowledged.
@@ -39,22 +39,22 @@ import org.slf4j.LoggerFactory;
 final class Repair {
   private static final Logger LOG = LoggerFactory.getLogger(Repair.class);
 
-  private final Move move;
+  private final VolumeMove move;
   private final VolumeId volume;
   private final Catalog catalog;
   private final VolumeTable volumeTable;
   private final StorageControl storage;
-  private final Throttle throttle;
+  private final RepairThrottle throttle;
   private final Clock clock;
   private final long startNanos;
   private final AtomicLong copiedBytes = new AtomicLong();
 
   Repair(
-      Move move,
+      VolumeMove move,
       Catalog catalog,
       VolumeTable volumeTable,
       StorageControl storage,
-      Throttle throttle,
+      RepairThrottle throttle,
       Clock clock) {
     this.move = move;
     this.volume = move.volume();
@@ -66,7 +66,7 @@ final class Repair {
     this.startNanos = clock.nanoTime();
   }
 
-  Move move() {
+  VolumeMove move() {
     return move;
   }
 
@@ -89,7 +89,7 @@ final class Repair {
       if (move.stripes().isPresent()) {
         new StripeRepair(
                 move.stripes().get(), catalog, volumeTable, storage, throttle, clock, copiedBytes)
-            .run(row, move.facts().unreadableCount());
+            .run(row, move.status().unreadableCount());
         logEnd();
         return;
       }
@@ -103,11 +103,11 @@ final class Repair {
                   volume, move.policy(), StorageHosts.ids(move.members()), state, row.epoch() + 1));
       volumeTable.counted(
           volume,
-          after.count(next, involved, move.facts().demand().fingerprint(), clock.nanoTime()));
+          after.count(next, involved, move.status().demand().fingerprint(), clock.nanoTime()));
       drop(next, after);
       logEnd();
     } finally {
-      involved.forEach(host -> storage.ask(host.id()));
+      involved.forEach(host -> storage.requestInventory(host.id()));
     }
   }
 
@@ -121,7 +121,7 @@ final class Repair {
   }
 
   private Volume close() {
-    Volume row = move.facts().row();
+    Volume row = move.status().row();
     Volume.State state = row.state() == Volume.State.OPEN ? Volume.State.CLOSED : row.state();
     return volumeTable.advance(row.next(state, row.members()), storage.hosts());
   }
@@ -162,7 +162,7 @@ final class Repair {
     }
     ChunkSurvey after = ChunkSurvey.take(row, involved, catalog, storage);
     require(
-        after.named().minus(after.anywhere()).size() <= move.facts().unreadableCount(),
+        after.named().minus(after.anywhere()).size() <= move.status().unreadableCount(),
         "more chunks are damaged than was known");
     for (StorageHost host : move.dropped().isEmpty() ? filled : move.members()) {
       ChunkSet due =

@@ -42,7 +42,7 @@ final class RepairPlanner {
   ///
   /// @param start the moves to start now, most urgent first
   /// @param waiting the moves that must wait because their nodes are busy
-  record Plan(List<Move> start, List<Move> waiting) {}
+  record Plan(List<VolumeMove> start, List<VolumeMove> waiting) {}
 
   private final StorageHosts hosts;
   private final StripePlanner stripes;
@@ -51,24 +51,24 @@ final class RepairPlanner {
   private final Map<NodeId, Integer> receiving = new HashMap<>();
 
   /// @param active the moves in progress
-  RepairPlanner(StorageHosts hosts, Collection<Move> active) {
+  RepairPlanner(StorageHosts hosts, Collection<VolumeMove> active) {
     this.hosts = hosts;
     this.stripes = new StripePlanner(hosts, this::roomBytes);
     active.forEach(this::reserve);
   }
 
   /// @param volumes the volumes to plan for, none of which has work in progress
-  Plan plan(List<VolumeFacts> volumes) {
-    List<Move> start = new ArrayList<>();
-    List<Move> waiting = new ArrayList<>();
-    List<Move> needed =
+  Plan plan(List<VolumeStatus> volumes) {
+    List<VolumeMove> start = new ArrayList<>();
+    List<VolumeMove> waiting = new ArrayList<>();
+    List<VolumeMove> needed =
         volumes.stream()
-            .flatMap(facts -> move(facts).stream())
-            .sorted(Comparator.comparingInt(Move::safety))
+            .flatMap(status -> move(status).stream())
+            .sorted(Comparator.comparingInt(VolumeMove::safety))
             .toList();
-    for (Move urgent : needed) {
+    for (VolumeMove urgent : needed) {
       // Plan it again, because the earlier moves have reserved space and nodes.
-      Optional<Move> move = move(urgent.facts()).filter(this::canStart);
+      Optional<VolumeMove> move = move(urgent.status()).filter(this::canStart);
       move.ifPresent(this::reserve);
       move.ifPresentOrElse(start::add, () -> waiting.add(urgent));
     }
@@ -78,7 +78,7 @@ final class RepairPlanner {
     return new Plan(start, waiting);
   }
 
-  private boolean canStart(Move move) {
+  private boolean canStart(VolumeMove move) {
     return sending.getOrDefault(move.sources().getFirst().id(), 0) < MOVES_PER_NODE
         && move.receivers().stream().noneMatch(this::isBusy);
   }
@@ -87,7 +87,7 @@ final class RepairPlanner {
     return receiving.getOrDefault(receiver.id(), 0) >= MOVES_PER_NODE;
   }
 
-  private void reserve(Move move) {
+  private void reserve(VolumeMove move) {
     sending.merge(move.sources().getFirst().id(), 1, Integer::sum);
     for (StorageHost receiver : move.receivers()) {
       receiving.merge(receiver.id(), 1, Integer::sum);
@@ -119,48 +119,48 @@ final class RepairPlanner {
 
   /// Whether a volume can have all its copies without the given node, now or after a move. Reserves
   /// the space for that move.
-  boolean fitsWithout(VolumeFacts facts, NodeId node) {
-    if (facts.row().striped()) {
-      Optional<StorageHost> successor = stripes.successor(facts.row(), node);
+  boolean fitsWithout(VolumeStatus status, NodeId node) {
+    if (status.row().striped()) {
+      Optional<StorageHost> successor = stripes.successor(status.row(), node);
       successor.ifPresent(
-          host -> promisedBytes.merge(host.id(), stripes.partBytes(facts.row()), Long::sum));
+          host -> promisedBytes.merge(host.id(), stripes.partBytes(status.row()), Long::sum));
       return successor.isPresent();
     }
-    StoragePolicy policy = facts.demanded(hosts);
-    List<StorageHost> others = ideal(facts, policy, host -> !host.id().equals(node));
-    others.forEach(host -> promise(host, facts.id()));
-    return others.size() >= Math.min(hosts.target(policy), hosts.members(facts.row()).size());
+    StoragePolicy policy = status.demanded(hosts);
+    List<StorageHost> others = ideal(status, policy, host -> !host.id().equals(node));
+    others.forEach(host -> promise(host, status.id()));
+    return others.size() >= Math.min(hosts.target(policy), hosts.members(status.row()).size());
   }
 
   /// Returns the move that a volume needs, or empty if it needs none or too little is known to
   /// decide.
-  private Optional<Move> move(VolumeFacts facts) {
-    if (facts.row().striped()) {
-      return servesPartition(facts, hosts.members(facts.row()))
+  private Optional<VolumeMove> move(VolumeStatus status) {
+    if (status.row().striped()) {
+      return servesPartition(status, hosts.members(status.row()))
           ? Optional.empty()
-          : stripes.move(facts);
+          : stripes.move(status);
     }
-    return copy(facts).or(() -> stripes.move(facts));
+    return copy(status).or(() -> stripes.move(status));
   }
 
-  private Optional<Move> copy(VolumeFacts facts) {
-    List<StorageHost> members = hosts.members(facts.row());
-    List<StorageHost> sources = sources(facts);
+  private Optional<VolumeMove> copy(VolumeStatus status) {
+    List<StorageHost> members = hosts.members(status.row());
+    List<StorageHost> sources = sources(status);
     if (sources.isEmpty()
-        || servesPartition(facts, members)
+        || servesPartition(status, members)
         || !members.stream()
-            .allMatch(host -> host.lost() || (host.ready() && facts.copy(host).isPresent()))) {
+            .allMatch(host -> host.lost() || (host.ready() && status.copy(host).isPresent()))) {
       return Optional.empty();
     }
-    StoragePolicy policy = facts.policy(hosts);
-    List<StorageHost> next = new ArrayList<>(ideal(facts, policy, _ -> true));
+    StoragePolicy policy = status.policy(hosts);
+    List<StorageHost> next = new ArrayList<>(ideal(status, policy, _ -> true));
     boolean sound =
         next.size() == hosts.target(policy)
-            && next.stream().allMatch(host -> isReliable(facts, host));
-    for (StorageHost member : bestFirst(facts, members)) {
+            && next.stream().allMatch(host -> isReliable(status, host));
+    for (StorageHost member : bestFirst(status, members)) {
       boolean needed =
           next.size() < hosts.target(policy)
-              || mayHaveLastCopy(facts, member)
+              || mayHaveLastCopy(status, member)
               || (!sound && member.ready());
       if (needed && !next.contains(member)) {
         next.add(member);
@@ -171,15 +171,15 @@ final class RepairPlanner {
             .filter(host ->
                 sound
                     && !next.contains(host)
-                    && !host.failing(facts.id())
-                    && !mayHaveLastCopy(facts, host))
+                    && !host.failing(status.id())
+                    && !mayHaveLastCopy(status, host))
             .toList();
-    Move move = move(facts, policy, next, dropped);
+    VolumeMove move = move(status, policy, next, dropped);
     boolean changes =
         !move.receivers().isEmpty()
             || !dropped.isEmpty()
-            || next.size() != facts.row().members().size()
-            || !policy.equals(facts.row().policy());
+            || next.size() != status.row().members().size()
+            || !policy.equals(status.row().policy());
     return changes && next.stream().anyMatch(StorageHost::ready)
         ? Optional.of(move)
         : Optional.empty();
@@ -187,41 +187,42 @@ final class RepairPlanner {
 
   /// Whether a volume deliberately lacks a member because its writers can't reach all nodes. If the
   /// member were added, they would immediately need another volume.
-  private boolean servesPartition(VolumeFacts facts, List<StorageHost> members) {
+  private boolean servesPartition(VolumeStatus status, List<StorageHost> members) {
     return hosts.partitions().any()
-        && facts.row().state() == Volume.State.OPEN
-        && members.size() < hosts.target(facts.policy(hosts))
+        && status.row().state() == Volume.State.OPEN
+        && members.size() < hosts.target(status.policy(hosts))
         && members.stream().allMatch(StorageHost::takesWrites);
   }
 
-  private Move move(
-      VolumeFacts facts,
+  private VolumeMove move(
+      VolumeStatus status,
       StoragePolicy policy,
       List<StorageHost> members,
       List<StorageHost> dropped) {
     List<StorageHost> receivers =
         members.stream()
             .filter(host ->
-                !facts.row().members().contains(host.id())
-                    || (facts.lacking(host) > facts.unreadableCount() && canStay(facts, host)))
+                !status.row().members().contains(host.id())
+                    || (status.missingChunkCount(host) > status.unreadableCount()
+                        && canStay(status, host)))
             .toList();
-    long bytes = receivers.stream().mapToLong(host -> missingBytes(host, facts.id())).sum();
-    return new Move(
-        facts,
+    long bytes = receivers.stream().mapToLong(host -> missingBytes(host, status.id())).sum();
+    return new VolumeMove(
+        status,
         policy,
         List.copyOf(members),
         receivers,
-        sources(facts),
+        sources(status),
         dropped,
         bytes,
         Optional.empty());
   }
 
-  private List<StorageHost> sources(VolumeFacts facts) {
-    return hosts.holders(facts.row()).stream()
-        .filter(host -> host.ready() && facts.copy(host).isPresent())
+  private List<StorageHost> sources(VolumeStatus status) {
+    return hosts.holders(status.row()).stream()
+        .filter(host -> host.ready() && status.copy(host).isPresent())
         .sorted(
-            Comparator.comparingInt(facts::lacking)
+            Comparator.comparingInt(status::missingChunkCount)
                 .thenComparing(host -> hosts.partitions().affects(host.id()))
                 .thenComparingInt(host -> sending.getOrDefault(host.id(), 0)))
         .toList();
@@ -229,69 +230,72 @@ final class RepairPlanner {
 
   /// Returns the members that a volume should have, as far as suitable nodes exist.
   private List<StorageHost> ideal(
-      VolumeFacts facts, StoragePolicy policy, Predicate<StorageHost> allowed) {
+      VolumeStatus status, StoragePolicy policy, Predicate<StorageHost> allowed) {
     List<StorageHost> staying =
-        bestFirst(facts, hosts.members(facts.row())).stream()
+        bestFirst(status, hosts.members(status.row())).stream()
             .filter(allowed)
-            .filter(host -> canStay(facts, host))
+            .filter(host -> canStay(status, host))
             .toList();
     if (StorageHosts.domains(staying) >= hosts.target(policy)) {
       return hosts.spread(policy, staying);
     }
     // Seed with the volume's id, so that successive plans make the same choice.
     Stream<StorageHost> others =
-        hosts.byRoom(new SplittableRandom(facts.id().value())).stream()
+        hosts.byRoom(new SplittableRandom(status.id().value())).stream()
             .filter(allowed)
-            .filter(host -> !host.failing(facts.id()) && hasRoom(host, facts.id()))
+            .filter(host -> !host.failing(status.id()) && hasRoom(host, status.id()))
             .sorted(
-                Comparator.comparing((StorageHost host) -> host.holding(facts.id()).isEmpty())
+                Comparator.comparing((StorageHost host) -> host.holding(status.id()).isEmpty())
                     .thenComparing(this::isBusy));
     return hosts.spread(policy, Stream.concat(staying.stream(), others).toList());
   }
 
-  private static List<StorageHost> bestFirst(VolumeFacts facts, List<StorageHost> members) {
+  private static List<StorageHost> bestFirst(VolumeStatus status, List<StorageHost> members) {
     return members.stream()
-        .sorted(Comparator.comparing(StorageHost::presence).thenComparingInt(facts::lacking))
+        .sorted(
+            Comparator.comparing(StorageHost::presence).thenComparingInt(status::missingChunkCount))
         .toList();
   }
 
-  private boolean canStay(VolumeFacts facts, StorageHost member) {
+  private boolean canStay(VolumeStatus status, StorageHost member) {
     return member.serving()
         && member.presence() != StorageHost.Presence.GONE
-        && !member.failing(facts.id())
-        && (facts.lacking(member) <= facts.unreadableCount() || hasRoom(member, facts.id()));
+        && !member.failing(status.id())
+        && (status.missingChunkCount(member) <= status.unreadableCount()
+            || hasRoom(member, status.id()));
   }
 
   /// Whether this node's copy is trustworthy enough for another copy to be deleted. A new member
   /// counts, because it is verified when it is filled.
-  private static boolean isReliable(VolumeFacts facts, StorageHost host) {
+  private static boolean isReliable(VolumeStatus status, StorageHost host) {
     return host.ready()
-        && (!facts.row().members().contains(host.id()) || facts.verified(host).isPresent());
+        && (!status.row().members().contains(host.id()) || status.verified(host).isPresent());
   }
 
   /// Whether a node may hold the only remaining copy of a chunk, even a damaged copy.
-  private static boolean mayHaveLastCopy(VolumeFacts facts, StorageHost host) {
-    return facts.unreadableCount() > 0
-        && (host.lost() || host.holding(facts.id()).filter(held -> held.damaged() > 0).isPresent());
+  private static boolean mayHaveLastCopy(VolumeStatus status, StorageHost host) {
+    return status.unreadableCount() > 0
+        && (host.lost()
+            || host.holding(status.id()).filter(held -> held.damaged() > 0).isPresent());
   }
 
   /// Plans a move of one sealed volume from the fullest node to a much emptier node.
-  private Optional<Move> balance(List<VolumeFacts> volumes) {
+  private Optional<VolumeMove> balance(List<VolumeStatus> volumes) {
     List<StorageHost> byFill =
         hosts.where(host -> host.ready() && host.serving()).stream()
             .sorted(Comparator.comparingDouble(host -> host.fill(0)))
             .toList();
     return byFill.stream()
         .filter(to -> byFill.getLast().fill(0) - to.fill(0) > IMBALANCE)
-        .flatMap(
-            to -> volumes.stream().flatMap(facts -> balance(facts, byFill.getLast(), to).stream()))
+        .flatMap(to ->
+            volumes.stream().flatMap(status -> balance(status, byFill.getLast(), to).stream()))
         .findFirst();
   }
 
-  private Optional<Move> balance(VolumeFacts facts, StorageHost from, StorageHost to) {
-    Volume row = facts.row();
+  private Optional<VolumeMove> balance(VolumeStatus status, StorageHost from, StorageHost to) {
+    Volume row = status.row();
     if (row.striped()) {
-      return stripes.balance(facts, from, to);
+      return stripes.balance(status, from, to);
     }
     List<StorageHost> members = hosts.members(row);
     List<StorageHost> next = members.stream().map(host -> host.equals(from) ? to : host).toList();
@@ -300,11 +304,12 @@ final class RepairPlanner {
         row.state() == Volume.State.SEALED
             && members.contains(from)
             && !members.contains(to)
-            && members.stream().allMatch(host -> isReliable(facts, host) && facts.completeAt(host))
+            && members.stream()
+                .allMatch(host -> isReliable(status, host) && status.completeAt(host))
             && StorageHosts.domains(next) >= StorageHosts.domains(members)
             && !to.failing(row.id())
             && hasRoom(to, row.id())
             && to.fill(bytes) < from.fill(-bytes);
-    return useful ? Optional.of(move(facts, row.policy(), next, List.of(from))) : Optional.empty();
+    return useful ? Optional.of(move(status, row.policy(), next, List.of(from))) : Optional.empty();
   }
 }

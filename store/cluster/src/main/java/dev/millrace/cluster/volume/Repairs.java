@@ -55,7 +55,7 @@ final class Repairs {
   private final MemberRegistry memberRegistry;
   private final VolumeTable volumeTable;
   private final StorageControl storage;
-  private final Throttle throttle;
+  private final RepairThrottle throttle;
   private final Clock clock;
   private final Semaphore closings = new Semaphore(MAX_CLOSINGS);
   private final Map<VolumeId, Repair> active = new ConcurrentHashMap<>();
@@ -73,7 +73,7 @@ final class Repairs {
       MemberRegistry memberRegistry,
       VolumeTable volumeTable,
       StorageControl storage,
-      Throttle throttle,
+      RepairThrottle throttle,
       Clock clock) {
     this.catalog = catalog;
     this.memberRegistry = memberRegistry;
@@ -92,59 +92,59 @@ final class Repairs {
     }
     // Read the hosts second, so that they include the inventories that any finished work has
     // refreshed.
-    List<VolumeFacts> idle = takeIdle();
+    List<VolumeStatus> idle = takeIdle();
     StorageHosts hosts = storage.hosts();
-    List<VolumeFacts> plannable = new ArrayList<>();
-    for (VolumeFacts facts : idle) {
-      Volume.State state = VolumeLifecycle.state(facts, hosts);
+    List<VolumeStatus> plannable = new ArrayList<>();
+    for (VolumeStatus status : idle) {
+      Volume.State state = VolumeLifecycle.state(status, hosts);
       // A member that can't be fenced must not keep the volume from being repaired.
       boolean fence =
-          !retries.containsKey(facts.id())
-              && !VolumeLifecycle.unfenced(facts.row(), hosts).isEmpty();
-      if (state == facts.row().state() && !fence) {
-        plannable.add(facts);
+          !retries.containsKey(status.id())
+              && !VolumeLifecycle.unfenced(status.row(), hosts).isEmpty();
+      if (state == status.row().state() && !fence) {
+        plannable.add(status);
       } else if (closings.tryAcquire()) {
-        start(threads, facts.row(), () -> enter(facts.row(), state, hosts), closings::release);
+        start(threads, status.row(), () -> enter(status.row(), state, hosts), closings::release);
       } else {
-        worklist.defer(facts.id());
+        worklist.defer(status.id());
       }
     }
     RepairPlanner.Plan plan = planner(hosts).plan(networkFault ? List.of() : plannable);
     plan.waiting().forEach(this::enqueue);
     backlog = new Backlog(waiting.size(), waitingBytes);
-    for (Move move : plan.start()) {
+    for (VolumeMove move : plan.start()) {
       Repair repair = new Repair(move, catalog, volumeTable, storage, throttle, clock);
       active.put(move.volume(), repair);
-      start(threads, move.facts().row(), repair::run, () -> active.remove(move.volume()));
+      start(threads, move.status().row(), repair::run, () -> active.remove(move.volume()));
     }
     plannable.stream()
-        .map(VolumeFacts::id)
+        .map(VolumeStatus::id)
         .filter(id -> !active.containsKey(id) && !isBackingOff(id))
         .forEach(retries::remove);
   }
 
   /// Returns the volumes to examine in this step that have no work in progress, and removes them
   /// from the waiting list.
-  private List<VolumeFacts> takeIdle() {
+  private List<VolumeStatus> takeIdle() {
     List<VolumeId> urgent = byUrgency.stream().limit(MAX_RETRIED).map(Waiting::volume).toList();
-    List<VolumeFacts> idle = new ArrayList<>();
-    for (VolumeFacts facts : worklist.next(urgent)) {
-      Waiting before = waiting.remove(facts.id());
+    List<VolumeStatus> idle = new ArrayList<>();
+    for (VolumeStatus status : worklist.next(urgent)) {
+      Waiting before = waiting.remove(status.id());
       if (before != null) {
         byUrgency.remove(before);
         waitingBytes -= before.bytes();
       }
-      if (isBackingOff(facts.id())) {
-        worklist.defer(facts.id());
-      } else if (!volumeTable.isClaimed(facts.id())) {
+      if (isBackingOff(status.id())) {
+        worklist.defer(status.id());
+      } else if (!volumeTable.isClaimed(status.id())) {
         // Work that has just ended may have changed the facts.
-        idle.add(volumeTable.find(facts.id()).orElse(facts));
+        idle.add(volumeTable.find(status.id()).orElse(status));
       }
     }
     return idle;
   }
 
-  private void enqueue(Move move) {
+  private void enqueue(VolumeMove move) {
     Waiting entry = new Waiting(move.safety(), move.volume(), move.bytes());
     waiting.put(entry.volume(), entry);
     byUrgency.add(entry);

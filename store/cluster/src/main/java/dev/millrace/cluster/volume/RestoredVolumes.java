@@ -4,7 +4,7 @@ import dev.millrace.base.Waits;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
-import dev.millrace.net.VolumeFilling;
+import dev.millrace.net.VolumeRestorer;
 import dev.millrace.wire.volume.Inventory;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 /// Chooses members for the volumes of a cluster that is being restored from a backup, and opens the
 /// volumes for filling. A volume is claimed while it is filled, so that neither repairs nor other
 /// writers touch it. Thread-safe.
-final class RestoredVolumes implements VolumeFilling {
+final class RestoredVolumes implements VolumeRestorer {
 
   private final VolumeTable volumeTable;
   private final StorageControl storage;
@@ -33,7 +33,10 @@ final class RestoredVolumes implements VolumeFilling {
     }
     try {
       // Refresh the inventories, because filling the previous volume has used space.
-      storage.hosts().where(host -> !host.lost()).forEach(host -> storage.ask(host.id()));
+      storage
+          .hosts()
+          .where(host -> !host.lost())
+          .forEach(host -> storage.requestInventory(host.id()));
       StorageHosts hosts = storage.hosts();
       Volume before = volumeTable.find(volume).orElseThrow().row();
       Volume open =
@@ -44,7 +47,7 @@ final class RestoredVolumes implements VolumeFilling {
       Volume sealed = volumeTable.change(open.next(Volume.State.SEALED, open.members()));
       for (NodeId member : sealed.members()) {
         storage.at(member).seal(sealed.storedAs(member), sealed.epoch());
-        storage.ask(member);
+        storage.requestInventory(member);
       }
     } finally {
       volumeTable.release(volume);

@@ -50,7 +50,7 @@ final class StorageControl {
   private final AtomicLong questions = new AtomicLong();
 
   @GuardedBy("this")
-  private final Map<NodeId, Long> answered = new HashMap<>();
+  private final Map<NodeId, Long> responded = new HashMap<>();
 
   @GuardedBy("this")
   private final StorageHostTable table;
@@ -111,7 +111,7 @@ final class StorageControl {
       if (now - dueNanos.getOrDefault(host.id(), now) >= 0 && asking.add(host.id())) {
         threads.execute(() -> {
           try {
-            ask(host.id());
+            requestInventory(host.id());
           } finally {
             asking.remove(host.id());
           }
@@ -121,7 +121,7 @@ final class StorageControl {
   }
 
   /// Asks a node for its inventory now.
-  void ask(NodeId node) {
+  void requestInventory(NodeId node) {
     long question = questions.incrementAndGet();
     try {
       Inventory inventory = at(node).inventory();
@@ -129,19 +129,20 @@ final class StorageControl {
           node,
           clock.nanoTime()
               + PAUSE.plus(PAUSE_PER_VOLUME.multipliedBy(inventory.volumes().size())).toNanos());
-      heard(node, question, Optional.of(inventory));
+      recordInventory(node, question, Optional.of(inventory));
     } catch (MillraceException e) {
       if (dueNanos.remove(node) != null) {
         LOG.info("event=inventory-missing node={} reason=\"{}\"", node, e.getMessage());
       }
-      heard(node, question, Optional.empty());
+      recordInventory(node, question, Optional.empty());
     }
   }
 
   /// Records an inventory, unless the response to a later request has already arrived.
-  private synchronized void heard(NodeId node, long question, Optional<Inventory> inventory) {
-    if (answered.merge(node, question, Math::max) == question) {
-      Optional<Inventory> before = table.heard(clock.nanoTime(), node, inventory);
+  private synchronized void recordInventory(
+      NodeId node, long question, Optional<Inventory> inventory) {
+    if (responded.merge(node, question, Math::max) == question) {
+      Optional<Inventory> before = table.recordInventory(clock.nanoTime(), node, inventory);
       if (before.isPresent() && inventory.isPresent()) {
         touchDifferent(before.get(), inventory.get());
         touchDifferent(inventory.get(), before.get());

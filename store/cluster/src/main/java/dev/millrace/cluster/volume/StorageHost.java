@@ -117,7 +117,7 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
   }
 
   /// Explains why the node accepts no writes, as in `node 8c11 is lost`.
-  String obstacle() {
+  String unwritableReason() {
     boolean open = member.liveness() == Liveness.OPEN && serving();
     return "node "
         + id().brief()

@@ -96,7 +96,7 @@ final class StorageHostTable {
   /// Records a node's inventory, or its failure to provide one.
   ///
   /// @return the previous inventory
-  Optional<Inventory> heard(long now, NodeId node, Optional<Inventory> inventory) {
+  Optional<Inventory> recordInventory(long now, NodeId node, Optional<Inventory> inventory) {
     Row row = row(now, node);
     Optional<Inventory> before = row.inventory;
     row.inventory = inventory;

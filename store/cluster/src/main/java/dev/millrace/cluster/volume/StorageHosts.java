@@ -210,7 +210,7 @@ final class StorageHosts {
   }
 
   /// Explains why a policy can't currently have all its copies.
-  String obstacles() {
+  String shortfallReasons() {
     List<String> reasons =
         where(host -> !host.takesWrites() && host.member().standing() != Standing.DRAINED).stream()
             .map(this::obstacle)
@@ -225,7 +225,7 @@ final class StorageHosts {
     }
     return partitions.crawling().contains(host.id()) && !host.ready()
         ? node + " has a network link that is too slow"
-        : host.obstacle();
+        : host.unwritableReason();
   }
 
   static List<NodeId> ids(List<StorageHost> hosts) {

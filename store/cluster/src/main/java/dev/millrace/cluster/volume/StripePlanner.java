@@ -46,33 +46,33 @@ final class StripePlanner {
 
   /// Returns the move that a volume needs, or empty if it needs none or too little is known to
   /// decide.
-  Optional<Move> move(VolumeFacts facts) {
-    Volume row = facts.row();
+  Optional<VolumeMove> move(VolumeStatus status) {
+    Volume row = status.row();
     Optional<StoragePolicy> conversion =
-        facts.conversion(hosts).filter(next -> mayConvert(facts, next));
+        status.conversion(hosts).filter(next -> mayConvert(status, next));
     if ((!row.striped() && conversion.isEmpty() && hosts.shards(row.id()).isEmpty())
-        || !isCounted(facts)) {
+        || !isCounted(status)) {
       return Optional.empty();
     }
-    return repair(facts)
-        .or(() -> conversion.flatMap(policy -> convert(facts, policy)))
-        .or(() -> clear(facts));
+    return repair(status)
+        .or(() -> conversion.flatMap(policy -> convert(status, policy)))
+        .or(() -> clear(status));
   }
 
-  private boolean isCounted(VolumeFacts facts) {
-    return facts.count().filter(count -> count.epoch() == facts.row().epoch()).isPresent()
-        && hosts.members(facts.row()).stream()
-            .allMatch(host -> host.lost() || (host.ready() && facts.copy(host).isPresent()));
+  private boolean isCounted(VolumeStatus status) {
+    return status.count().filter(count -> count.epoch() == status.row().epoch()).isPresent()
+        && hosts.members(status.row()).stream()
+            .allMatch(host -> host.lost() || (host.ready() && status.copy(host).isPresent()));
   }
 
   /// Whether a volume may be converted to another policy. Redundancy is lowered only once no
   /// version that was promised more can still be committed to the volume.
-  private boolean mayConvert(VolumeFacts facts, StoragePolicy next) {
-    StoragePolicy now = facts.row().policy();
+  private boolean mayConvert(VolumeStatus status, StoragePolicy next) {
+    StoragePolicy now = status.row().policy();
     boolean lower = hosts.target(next) - next.needed() < hosts.target(now) - now.needed();
-    return facts.unreadableCount() == 0
-        && !awaitsMember(facts.row())
-        && (!lower || facts.demand().settledEpoch().equals(OptionalLong.of(facts.row().epoch())));
+    return status.unreadableCount() == 0
+        && !awaitsMember(status.row())
+        && (!lower || status.demand().settledEpoch().equals(OptionalLong.of(status.row().epoch())));
   }
 
   private boolean awaitsMember(Volume row) {
@@ -80,8 +80,8 @@ final class StripePlanner {
         .anyMatch(host -> host.presence() == StorageHost.Presence.LOST);
   }
 
-  private Optional<Move> repair(VolumeFacts facts) {
-    Volume row = facts.row();
+  private Optional<VolumeMove> repair(VolumeStatus status) {
+    Volume row = status.row();
     if (!(row.policy() instanceof StoragePolicy.Erasure policy)) {
       return Optional.empty();
     }
@@ -91,14 +91,14 @@ final class StripePlanner {
       Shard shard = new Shard(row.id(), policy, index);
       Optional<StorageHost> member =
           index < members.size() ? hosts.host(members.get(index)) : Optional.empty();
-      if (member.filter(host -> canStay(facts, shard, host, members)).isPresent()) {
-        if (member.get().ready() && canHeal(facts, member.get())) {
+      if (member.filter(host -> canStay(status, shard, host, members)).isPresent()) {
+        if (member.get().ready() && canHeal(status, member.get())) {
           filled.add(new VolumePart(member.get().id(), shard.stored()));
         }
         continue;
       }
       Optional<StorageHost> successor = successor(row, shard, members);
-      if (successor.isPresent() && canSupply(facts, shard)) {
+      if (successor.isPresent() && canSupply(status, shard)) {
         filled.add(new VolumePart(successor.get().id(), shard.stored()));
         if (index < members.size()) {
           members.set(index, successor.get().id());
@@ -109,43 +109,44 @@ final class StripePlanner {
     }
     return filled.isEmpty()
         ? Optional.empty()
-        : Optional.of(move(facts, row.next(row.state(), members), filled));
+        : Optional.of(move(status, row.next(row.state(), members), filled));
   }
 
   private boolean canStay(
-      VolumeFacts facts, Shard shard, StorageHost member, List<NodeId> members) {
+      VolumeStatus status, Shard shard, StorageHost member, List<NodeId> members) {
     // While files are unreadable, don't wait for a lost member if a stray has its shards.
     boolean awaited =
         member.presence() == StorageHost.Presence.LOST
-            && (facts.unreadableCount() == 0 || !isHeld(shard));
+            && (status.unreadableCount() == 0 || !isHeld(shard));
     return member.serving()
         && (member.ready() || awaited)
         && !member.failing(shard.stored())
         && !domains(members.subList(0, shard.index())).contains(member.member().domain())
         && (member.lost()
-            || !canHeal(facts, member)
-            || hasRoom(member, facts.row(), shard.stored()));
+            || !canHeal(status, member)
+            || hasRoom(member, status.row(), shard.stored()));
   }
 
   /// Whether a member lacks a shard that can be reconstructed from the other members.
-  private boolean canHeal(VolumeFacts facts, StorageHost member) {
-    CensusResult.Copy own = facts.copy(member).orElseThrow();
+  private boolean canHeal(VolumeStatus status, StorageHost member) {
+    CensusResult.Copy own = status.copy(member).orElseThrow();
     List<CensusResult.Copy> all =
-        hosts.members(facts.row()).stream().flatMap(host -> facts.copy(host).stream()).toList();
-    return own.lacking() > facts.unreadableCount()
+        hosts.members(status.row()).stream().flatMap(host -> status.copy(host).stream()).toList();
+    return own.lacking() > status.unreadableCount()
         || own.missing()
             .locals()
             .anyMatch(local ->
                 all.stream().filter(copy -> copy.has(local)).count()
-                    >= facts.row().policy().needed());
+                    >= status.row().policy().needed());
   }
 
   /// Whether a new member could obtain any shards, by copying or by decoding.
-  private boolean canSupply(VolumeFacts facts, Shard shard) {
-    long ready = hosts.members(facts.row()).stream().filter(StorageHost::ready).count();
+  private boolean canSupply(VolumeStatus status, Shard shard) {
+    long ready = hosts.members(status.row()).stream().filter(StorageHost::ready).count();
     return isHeld(shard)
         || (ready >= shard.policy().data()
-            && (facts.unused() || facts.unreadableCount() < facts.count().orElseThrow().named()));
+            && (status.unused()
+                || status.unreadableCount() < status.count().orElseThrow().named()));
   }
 
   private boolean isHeld(Shard shard) {
@@ -205,8 +206,8 @@ final class StripePlanner {
   }
 
   /// Plans a conversion, which fills all members for the new policy in a single move.
-  private Optional<Move> convert(VolumeFacts facts, StoragePolicy policy) {
-    Volume row = facts.row();
+  private Optional<VolumeMove> convert(VolumeStatus status, StoragePolicy policy) {
+    Volume row = status.row();
     Volume empty = new Volume(row.id(), policy, List.of(), row.state(), row.epoch());
     List<NodeId> members =
         policy instanceof StoragePolicy.Erasure erasure
@@ -215,7 +216,7 @@ final class StripePlanner {
     Volume next = empty.next(row.state(), members);
     return members.size() < hosts.target(policy)
         ? Optional.empty()
-        : Optional.of(move(facts, next, VolumePart.of(next)));
+        : Optional.of(move(status, next, VolumePart.of(next)));
   }
 
   /// Chooses a node for each position in the stripe, as far as nodes are available. Nodes keep the
@@ -247,8 +248,8 @@ final class StripePlanner {
   /// - D comes back with an old shard 1. The move fills B, and then deletes the shard of D.
   /// - E still has a whole copy from before a conversion. The move fills A, B and C, and then
   ///   deletes the copy of E. While one of the three is lost, the copy stays.
-  private Optional<Move> clear(VolumeFacts facts) {
-    Volume row = facts.row();
+  private Optional<VolumeMove> clear(VolumeStatus status) {
+    Volume row = status.row();
     Volume next = row.next(row.state(), row.members());
     // RepairPlanner clears the stray copies of a volume that is not striped.
     List<VolumePart> strays =
@@ -263,7 +264,7 @@ final class StripePlanner {
       }
     }
     if (!filled.isEmpty()) {
-      Move move = move(facts, next, List.copyOf(filled));
+      VolumeMove move = move(status, next, List.copyOf(filled));
       if (!move.dropped().isEmpty()) {
         return Optional.of(move);
       }
@@ -271,8 +272,8 @@ final class StripePlanner {
     // A restored catalog may list the volume under an old policy, while the nodes hold only parts
     // of a newer one. Rebuild the members from those strays.
     boolean ofAnotherPolicy = strays.stream().anyMatch(part -> !isOf(part, row.policy()));
-    if (facts.unreadableCount() > 0 && ofAnotherPolicy) {
-      return convert(facts, row.policy());
+    if (status.unreadableCount() > 0 && ofAnotherPolicy) {
+      return convert(status, row.policy());
     }
     return Optional.empty();
   }
@@ -300,26 +301,26 @@ final class StripePlanner {
   }
 
   /// Plans moving one node's shards of a sealed volume to an emptier node.
-  Optional<Move> balance(VolumeFacts facts, StorageHost from, StorageHost to) {
-    Volume row = facts.row();
+  Optional<VolumeMove> balance(VolumeStatus status, StorageHost from, StorageHost to) {
+    Volume row = status.row();
     List<NodeId> members =
         row.members().stream().map(node -> node.equals(from.id()) ? to.id() : node).toList();
     if (row.state() != Volume.State.SEALED
         || !row.members().contains(from.id())
         || row.members().contains(to.id())
         || domains(members).size() < row.policy().members()
-        || !isCounted(facts)) {
+        || !isCounted(status)) {
       return Optional.empty();
     }
     VolumePart part = new VolumePart(to.id(), row.storedAs(from.id()));
     long bytes = partBytes(row);
     boolean useful =
-        hosts.members(row).stream().allMatch(facts::completeAt)
+        hosts.members(row).stream().allMatch(status::completeAt)
             && isSound(part)
             && hasRoom(to, row, part.stored())
             && to.fill(bytes) < from.fill(-bytes);
     return useful
-        ? Optional.of(move(facts, row.next(row.state(), members), List.of(part)))
+        ? Optional.of(move(status, row.next(row.state(), members), List.of(part)))
         : Optional.empty();
   }
 
@@ -341,8 +342,8 @@ final class StripePlanner {
 
   /// Builds the move that fills these parts of `next` from all readable parts, and then deletes the
   /// strays that [#mayDrop] allows.
-  private Move move(VolumeFacts facts, Volume next, List<VolumePart> filled) {
-    Volume row = facts.row();
+  private VolumeMove move(VolumeStatus status, Volume next, List<VolumePart> filled) {
+    Volume row = status.row();
     List<VolumePart> sources =
         Stream.concat(VolumePart.of(row).stream(), hosts.parts(row.id()).stream())
             .distinct()
@@ -353,8 +354,8 @@ final class StripePlanner {
     List<StorageHost> receivers = hostsOf(filled);
     List<StorageHost> members = hosts.members(row).stream().filter(StorageHost::ready).toList();
     long bytes = filled.stream().mapToLong(part -> missingBytes(part, next)).sum();
-    return new Move(
-        facts,
+    return new VolumeMove(
+        status,
         next.policy(),
         hosts.members(next),
         receivers,

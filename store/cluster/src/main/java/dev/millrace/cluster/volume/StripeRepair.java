@@ -28,7 +28,7 @@ final class StripeRepair {
   private final Catalog catalog;
   private final VolumeTable volumeTable;
   private final StorageControl storage;
-  private final Throttle throttle;
+  private final RepairThrottle throttle;
   private final Clock clock;
   private final AtomicLong copiedBytes;
 
@@ -38,7 +38,7 @@ final class StripeRepair {
       Catalog catalog,
       VolumeTable volumeTable,
       StorageControl storage,
-      Throttle throttle,
+      RepairThrottle throttle,
       Clock clock,
       AtomicLong copiedBytes) {
     this.move = move;

@@ -72,7 +72,7 @@ final class VolumeAllocator implements VolumeLeases {
     return Shortfall.worst(
         volumes.stream()
             .flatMap(id ->
-                volumeTable.find(id).flatMap(facts -> facts.shortfall(policy, hosts)).stream()));
+                volumeTable.find(id).flatMap(status -> status.shortfall(policy, hosts)).stream()));
   }
 
   @Override
@@ -103,7 +103,7 @@ final class VolumeAllocator implements VolumeLeases {
         offered = offered(requirement);
         offered =
             offered.isEmpty()
-                ? List.of(another(requirement, requirement.nodes(), writer))
+                ? List.of(openAnother(requirement, requirement.nodes(), writer))
                 : offered;
       } finally {
         opening.unlock();
@@ -129,7 +129,7 @@ final class VolumeAllocator implements VolumeLeases {
     try {
       List<StorageHost> idle = requirement.idle(offered(requirement));
       if (!idle.isEmpty()) {
-        another(requirement, idle, writer);
+        openAnother(requirement, idle, writer);
       }
     } catch (MillraceException e) {
       LOG.info("event=volume-not-opened reason=\"{}\"", e.getMessage());
@@ -140,14 +140,14 @@ final class VolumeAllocator implements VolumeLeases {
 
   /// Opens a volume on at least one of the idle nodes, reopening an existing volume if possible.
   @GuardedBy("opening")
-  private Volume another(
+  private Volume openAnother(
       VolumeRequirement requirement, List<StorageHost> idle, Optional<NodeId> writer) {
     // Use the leader's view, so that an existing volume keeps members that only this writer can't
     // reach.
     StorageHosts hosts = requirement.hosts().asLeaderSees();
-    for (VolumeFacts facts : volumeTable.all()) {
-      List<StorageHost> members = VolumeLifecycle.reopening(facts, hosts);
-      Volume next = facts.row().next(Volume.State.OPEN, StorageHosts.ids(members));
+    for (VolumeStatus status : volumeTable.all()) {
+      List<StorageHost> members = VolumeLifecycle.reopening(status, hosts);
+      Volume next = status.row().next(Volume.State.OPEN, StorageHosts.ids(members));
       if (requirement.isMetBy(next)
           && members.stream().anyMatch(idle::contains)
           && !offers.containsKey(next.id())

@@ -4,8 +4,8 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
-import dev.millrace.cluster.Copies;
 import dev.millrace.cluster.MemberRegistry;
+import dev.millrace.cluster.RedundancyControl;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.PolicyAdvice;
@@ -21,12 +21,12 @@ import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Redundancy;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.ChunkReaders;
+import dev.millrace.net.LeadershipTerm;
 import dev.millrace.net.LostChunks;
 import dev.millrace.net.Registration;
-import dev.millrace.net.Term;
-import dev.millrace.net.VolumeFilling;
 import dev.millrace.net.VolumeLease;
 import dev.millrace.net.VolumeLeases;
+import dev.millrace.net.VolumeRestorer;
 import dev.millrace.net.VolumeService;
 import dev.millrace.net.Voters;
 import dev.millrace.net.duty.Duties;
@@ -34,7 +34,7 @@ import dev.millrace.net.duty.Duty;
 import dev.millrace.net.peer.Peers;
 import dev.millrace.net.peer.Procedures;
 import dev.millrace.net.storage.RemoteVolumes;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import dev.millrace.wire.volume.FencingToken;
 import dev.millrace.wire.volume.VolumeCalls;
 import java.security.SecureRandom;
@@ -57,7 +57,7 @@ import java.util.random.RandomGenerator;
 /// copies, and [Ledger] counts the versions. Based on these facts, [VolumeAllocator] opens volumes,
 /// [Repairs] closes and copies them, and [ClusterGarbageCollector] frees chunks. Only the volumes'
 /// rows and the [OrphanAges] are stored in the Raft log; a new leader rediscovers everything else.
-public final class VolumeController implements VolumeLeases, Copies, Registration {
+public final class VolumeController implements VolumeLeases, RedundancyControl, Registration {
 
   private static final int RECOUNTS = 10;
 
@@ -84,7 +84,7 @@ public final class VolumeController implements VolumeLeases, Copies, Registratio
 
   /// Creates a controller without starting any threads. The caller runs its [#loops].
   VolumeController(
-      Term term,
+      LeadershipTerm term,
       MemberRegistry memberRegistry,
       Supplier<List<NodeId>> voters,
       Nodes nodes,
@@ -107,7 +107,7 @@ public final class VolumeController implements VolumeLeases, Copies, Registratio
     OrphanAges orphans = new OrphanAges(term, clock);
     this.garbage =
         new ClusterGarbageCollector(catalog, volumeTable, storage, orphans, nodes.readers(), clock);
-    this.census = new Census(catalog, volumeTable, storage, orphans::sighted, clock);
+    this.census = new Census(catalog, volumeTable, storage, orphans::recordUnreferenced, clock);
     this.ledger = new Ledger(catalog, volumeTable, storage, new ClusterScope(term), clock);
     this.repairs =
         new Repairs(
@@ -115,22 +115,22 @@ public final class VolumeController implements VolumeLeases, Copies, Registratio
             memberRegistry,
             volumeTable,
             storage,
-            new Throttle(settings.bytesPerSecond(), memberRegistry::isBusy),
+            new RepairThrottle(settings.bytesPerSecond(), memberRegistry::isBusy),
             clock);
     this.decommissioning =
         new Decommissioning(memberRegistry, volumeTable, storage, repairs, census, ledger);
-    this.losses = new CountedLosses(volumeTable, storage);
+    this.losses = new CensusLostChunks(volumeTable, storage);
     this.displaced =
         new VolumeView<>(
             volumeTable,
             storage,
-            (facts, hosts) -> Optional.of(facts.displaced(hosts)).filter(set -> !set.isEmpty()));
-    this.conversions = new VolumeView<>(volumeTable, storage, VolumeFacts::conversion);
+            (status, hosts) -> Optional.of(status.displaced(hosts)).filter(set -> !set.isEmpty()));
+    this.conversions = new VolumeView<>(volumeTable, storage, VolumeStatus::conversion);
   }
 
   /// Starts a controller. Does not block.
   public static VolumeController start(
-      Term term,
+      LeadershipTerm term,
       MemberRegistry memberRegistry,
       Voters voters,
       Peers peers,
@@ -157,7 +157,7 @@ public final class VolumeController implements VolumeLeases, Copies, Registratio
 
   /// Starts a controller that reaches the nodes through `nodes`. Does not block.
   public static VolumeController start(
-      Term term,
+      LeadershipTerm term,
       MemberRegistry memberRegistry,
       Supplier<List<NodeId>> voters,
       Nodes nodes,
@@ -202,9 +202,9 @@ public final class VolumeController implements VolumeLeases, Copies, Registratio
   }
 
   private final class ClusterScope implements Ledger.Scope {
-    private final Term term;
+    private final LeadershipTerm term;
 
-    ClusterScope(Term term) {
+    ClusterScope(LeadershipTerm term) {
       this.term = term;
     }
 
@@ -224,7 +224,7 @@ public final class VolumeController implements VolumeLeases, Copies, Registratio
     }
 
     @Override
-    public Optional<VolumeFacts> volume(VolumeId id) {
+    public Optional<VolumeStatus> volume(VolumeId id) {
       return volumeTable.find(id);
     }
 
@@ -299,7 +299,7 @@ public final class VolumeController implements VolumeLeases, Copies, Registratio
   }
 
   private Ledger.Reading recount() {
-    storage.hosts().where(StorageHost::ready).forEach(host -> storage.ask(host.id()));
+    storage.hosts().where(StorageHost::ready).forEach(host -> storage.requestInventory(host.id()));
     census.step();
     return ledger.await();
   }
@@ -319,7 +319,7 @@ public final class VolumeController implements VolumeLeases, Copies, Registratio
 
   /// Returns the means to place and fill the volumes of a cluster that is being restored from a
   /// backup.
-  public VolumeFilling filling() {
+  public VolumeRestorer restorer() {
     return new RestoredVolumes(volumeTable, storage);
   }
 
@@ -348,9 +348,10 @@ public final class VolumeController implements VolumeLeases, Copies, Registratio
     Ledger.Reading reading = ledger.read();
     StorageHosts hosts = storage.hosts();
     boolean repairing = repairs.progress().volumes() > 0;
-    List<Problem> problems = new ArrayList<>(Advice.of(reading, hosts, masters(), repairing));
+    List<Problem> problems =
+        new ArrayList<>(StorageProblems.of(reading, hosts, masters(), repairing));
     long converting = conversions.get().size();
-    Advice.ofConversion(reading.figures(), converting, repairing).ifPresent(problems::add);
+    StorageProblems.ofConversion(reading.figures(), converting, repairing).ifPresent(problems::add);
     repairs.problem().ifPresent(problems::add);
     problems.addAll(decommissioning.problems());
     return problems;

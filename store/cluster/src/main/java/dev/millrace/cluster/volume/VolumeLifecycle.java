@@ -23,15 +23,15 @@ final class VolumeLifecycle {
 
   /// Returns the state that the volume should be in. This never opens or seals a volume, since only
   /// writers cause those changes.
-  static Volume.State state(VolumeFacts facts, StorageHosts hosts) {
-    List<StorageHost> members = hosts.members(facts.row());
-    if (members.stream().filter(host -> !host.lost() && !facts.emptyAt(host)).count()
-        < facts.row().policy().needed()) {
+  static Volume.State state(VolumeStatus status, StorageHosts hosts) {
+    List<StorageHost> members = hosts.members(status.row());
+    if (members.stream().filter(host -> !host.lost() && !status.emptyAt(host)).count()
+        < status.row().policy().needed()) {
       return Volume.State.LOST;
     }
-    return switch (facts.row().state()) {
+    return switch (status.row().state()) {
       case OPEN ->
-          members.size() == facts.row().members().size() && inOrder(facts, members, hosts)
+          members.size() == status.row().members().size() && inOrder(status, members, hosts)
               ? Volume.State.OPEN
               : Volume.State.CLOSED;
       case CLOSED, LOST -> Volume.State.CLOSED;
@@ -39,32 +39,35 @@ final class VolumeLifecycle {
     };
   }
 
-  private static boolean inOrder(VolumeFacts facts, List<StorageHost> members, StorageHosts hosts) {
+  private static boolean inOrder(
+      VolumeStatus status, List<StorageHost> members, StorageHosts hosts) {
     // A replicated volume that is waiting to be erasure-coded takes no new chunks, which could
     // prevent the conversion.
-    return facts.demanded(hosts).equals(facts.row().policy())
-        && facts.conversion(hosts).isEmpty()
-        && (facts.row().striped() || !facts.demand().hasStripes())
+    return status.demanded(hosts).equals(status.row().policy())
+        && status.conversion(hosts).isEmpty()
+        && (status.row().striped() || !status.demand().hasStripes())
         && members.stream()
             .allMatch(host ->
-                host.mayTakeWrites() && !host.failing(facts.row()) && facts.lacking(host) == 0);
+                host.mayTakeWrites()
+                    && !host.failing(status.row())
+                    && status.missingChunkCount(host) == 0);
   }
 
   /// Returns the members with which a volume can be reopened, or an empty list if it can't be.
-  static List<StorageHost> reopening(VolumeFacts facts, StorageHosts hosts) {
-    Volume row = facts.row();
+  static List<StorageHost> reopening(VolumeStatus status, StorageHosts hosts) {
+    Volume row = status.row();
     List<StorageHost> members =
         hosts.members(row).stream().filter(StorageHost::takesWrites).toList();
-    if (row.state() == Volume.State.SEALED || !inOrder(facts, members, hosts)) {
+    if (row.state() == Volume.State.SEALED || !inOrder(status, members, hosts)) {
       return List.of();
     }
     boolean fit =
         members.size() == row.members().size()
             ? members.stream()
-                .allMatch(host -> facts.completeAt(host) || host.holding(row).isPresent())
+                .allMatch(host -> status.completeAt(host) || host.holding(row).isPresent())
             : !row.striped()
                 && hosts.bytes(row.id()) < SMALL_BYTES
-                && members.stream().allMatch(facts::completeAt)
+                && members.stream().allMatch(status::completeAt)
                 && hosts.members(row).stream().filter(StorageHost::ready).count() == members.size();
     return fit ? members : List.of();
   }

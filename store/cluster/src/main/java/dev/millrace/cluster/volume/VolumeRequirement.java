@@ -39,7 +39,7 @@ record VolumeRequirement(
                       policy instanceof StoragePolicy.Erasure ? " shards" : " copies",
                       policy,
                       minimum,
-                      hosts.obstacles())
+                      hosts.shortfallReasons())
               + (full
                   ? "free up space, add a disk or add a node"
                   : "start the missing nodes, or add a node"));
@@ -91,7 +91,7 @@ record VolumeRequirement(
                 .toList());
     if (members.size() < copies) {
       throw new MillraceException(
-          ErrorCode.UNAVAILABLE, "write: " + hosts.obstacles() + ": try again in a moment");
+          ErrorCode.UNAVAILABLE, "write: " + hosts.shortfallReasons() + ": try again in a moment");
     }
     return members;
   }
@@ -101,7 +101,7 @@ record VolumeRequirement(
     return copies < target
         ? Optional.of(
             new Shortfall(
-                copies, target, hosts.obstacles(), policy instanceof StoragePolicy.Erasure))
+                copies, target, hosts.shortfallReasons(), policy instanceof StoragePolicy.Erasure))
         : Optional.empty();
   }
 }

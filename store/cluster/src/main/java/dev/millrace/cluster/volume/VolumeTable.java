@@ -32,7 +32,7 @@ final class VolumeTable {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeTable.class);
 
   private final Catalog catalog;
-  private final ConcurrentNavigableMap<VolumeId, VolumeFacts> volumes =
+  private final ConcurrentNavigableMap<VolumeId, VolumeStatus> volumes =
       new ConcurrentSkipListMap<>();
   private final Map<NodeId, Set<VolumeId>> byMember = new ConcurrentHashMap<>();
   private final List<Changes> watchers = new CopyOnWriteArrayList<>();
@@ -91,15 +91,15 @@ final class VolumeTable {
   }
 
   private synchronized void note(Volume row) {
-    VolumeFacts known = volumes.get(row.id());
+    VolumeStatus known = volumes.get(row.id());
     if (known != null && (known.row().epoch() > row.epoch() || known.row().equals(row))) {
       return;
     }
     row.members().forEach(node -> idsOf(node).add(row.id()));
     if (known == null) {
-      volumes.put(row.id(), new VolumeFacts(row, Optional.empty(), RedundancyDemand.UNKNOWN));
+      volumes.put(row.id(), new VolumeStatus(row, Optional.empty(), RedundancyDemand.UNKNOWN));
     } else {
-      volumes.put(row.id(), new VolumeFacts(row, known.count(), known.demand()));
+      volumes.put(row.id(), new VolumeStatus(row, known.count(), known.demand()));
       known.row().members().stream()
           .filter(node -> !row.members().contains(node))
           .forEach(node -> idsOf(node).remove(row.id()));
@@ -112,21 +112,21 @@ final class VolumeTable {
   }
 
   /// Returns all volumes. Periodic tasks should use [VolumeWorklist] or [VolumeView] instead.
-  List<VolumeFacts> all() {
+  List<VolumeStatus> all() {
     return visit(volumes.keySet());
   }
 
   /// Returns the facts for these volumes, skipping any that don't exist.
-  List<VolumeFacts> visit(Collection<VolumeId> ids) {
+  List<VolumeStatus> visit(Collection<VolumeId> ids) {
     return lookUp(ids).toList();
   }
 
   /// The volumes of which a node is a member. The stream is lazy.
-  Stream<VolumeFacts> of(NodeId node) {
-    return lookUp(idsOf(node)).filter(facts -> facts.row().members().contains(node));
+  Stream<VolumeStatus> of(NodeId node) {
+    return lookUp(idsOf(node)).filter(status -> status.row().members().contains(node));
   }
 
-  private Stream<VolumeFacts> lookUp(Collection<VolumeId> ids) {
+  private Stream<VolumeStatus> lookUp(Collection<VolumeId> ids) {
     return ids.stream()
         .flatMap(id -> {
           visits.increment();
@@ -145,12 +145,12 @@ final class VolumeTable {
         .toList();
   }
 
-  Optional<VolumeFacts> find(VolumeId id) {
+  Optional<VolumeStatus> find(VolumeId id) {
     return Optional.ofNullable(volumes.get(id));
   }
 
   boolean isCurrent(Volume row) {
-    return find(row.id()).filter(facts -> facts.row().equals(row)).isPresent();
+    return find(row.id()).filter(status -> status.row().equals(row)).isPresent();
   }
 
   Volume create(StoragePolicy policy, List<NodeId> members) {
@@ -203,17 +203,17 @@ final class VolumeTable {
         id,
         known ->
             known.row().epoch() == count.epoch()
-                ? new VolumeFacts(known.row(), Optional.of(count), known.demand())
+                ? new VolumeStatus(known.row(), Optional.of(count), known.demand())
                 : known);
   }
 
   void demanded(VolumeId id, RedundancyDemand demand) {
-    update(id, known -> new VolumeFacts(known.row(), known.count(), demand));
+    update(id, known -> new VolumeStatus(known.row(), known.count(), demand));
   }
 
-  private synchronized void update(VolumeId id, UnaryOperator<VolumeFacts> change) {
-    VolumeFacts known = volumes.get(id);
-    VolumeFacts next = known == null ? null : change.apply(known);
+  private synchronized void update(VolumeId id, UnaryOperator<VolumeStatus> change) {
+    VolumeStatus known = volumes.get(id);
+    VolumeStatus next = known == null ? null : change.apply(known);
     if (next != null && !next.equals(known)) {
       volumes.put(id, next);
       touch(id);

@@ -18,7 +18,7 @@ final class VolumeView<T> {
   private final VolumeTable volumeTable;
   private final VolumeTable.Changes changes;
   private final StorageControl storage;
-  private final BiFunction<VolumeFacts, StorageHosts, Optional<T>> function;
+  private final BiFunction<VolumeStatus, StorageHosts, Optional<T>> function;
 
   @GuardedBy("this")
   private final SortedMap<VolumeId, T> values = new TreeMap<>();
@@ -31,7 +31,7 @@ final class VolumeView<T> {
   VolumeView(
       VolumeTable volumeTable,
       StorageControl storage,
-      BiFunction<VolumeFacts, StorageHosts, Optional<T>> function) {
+      BiFunction<VolumeStatus, StorageHosts, Optional<T>> function) {
     this.volumeTable = volumeTable;
     this.changes = volumeTable.watch();
     this.storage = storage;
@@ -42,22 +42,22 @@ final class VolumeView<T> {
   static VolumeView<Boolean> where(
       VolumeTable volumeTable,
       StorageControl storage,
-      BiPredicate<VolumeFacts, StorageHosts> test) {
+      BiPredicate<VolumeStatus, StorageHosts> test) {
     return new VolumeView<>(
         volumeTable,
         storage,
-        (facts, hosts) -> test.test(facts, hosts) ? Optional.of(true) : Optional.empty());
+        (status, hosts) -> test.test(status, hosts) ? Optional.of(true) : Optional.empty());
   }
 
   /// Returns an immutable snapshot of the current values, in id order.
   synchronized Map<VolumeId, T> get() {
     storage.noteChanges();
-    List<VolumeFacts> changed = volumeTable.visit(changes.take());
+    List<VolumeStatus> changed = volumeTable.visit(changes.take());
     StorageHosts hosts = storage.hosts();
     boolean differs = false;
-    for (VolumeFacts facts : changed) {
-      T now = function.apply(facts, hosts).orElse(null);
-      T before = now == null ? values.remove(facts.id()) : values.put(facts.id(), now);
+    for (VolumeStatus status : changed) {
+      T now = function.apply(status, hosts).orElse(null);
+      T before = now == null ? values.remove(status.id()) : values.put(status.id(), now);
       differs |= !Objects.equals(before, now);
     }
     if (differs) {

@@ -33,7 +33,7 @@ final class VolumeWorklist {
   /// not before.
   ///
   /// @param also volumes to include whether or not they have changed
-  List<VolumeFacts> next(List<VolumeId> also) {
+  List<VolumeStatus> next(List<VolumeId> also) {
     storage.noteChanges();
     Set<VolumeId> ids = new TreeSet<>(changes.take());
     ids.addAll(also);

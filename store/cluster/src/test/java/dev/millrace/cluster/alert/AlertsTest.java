@@ -100,15 +100,15 @@ final class AlertsTest {
         List.of());
   }
 
-  private AlertDuty newLeader() {
-    return new AlertDuty(catalog, channel, before -> AlertRules.ofCluster(status(), before));
+  private AlertNotifier newLeader() {
+    return new AlertNotifier(catalog, channel, before -> AlertRules.ofCluster(status(), before));
   }
 
   /// What is sent while the present state lasts.
-  private List<String> told(AlertDuty duty) {
+  private List<String> told(AlertNotifier alertNotifier) {
     sent.clear();
-    for (int i = 0; i < 3 * AlertDuty.STEPS; i++) {
-      duty.step();
+    for (int i = 0; i < 3 * AlertNotifier.STEPS; i++) {
+      alertNotifier.step();
     }
     return sent;
   }
@@ -135,19 +135,22 @@ final class AlertsTest {
 
   @Test
   void aShortAbsenceIsNotToldAndADiskAtItsThresholdOnlyOnce() {
-    AlertDuty duty = newLeader();
+    AlertNotifier alertNotifier = newLeader();
     liveness = Liveness.LOST;
-    duty.step();
+    alertNotifier.step();
     liveness = Liveness.OPEN;
     assertThat(sent).isEmpty();
-    assertThat(told(duty)).isEmpty();
+    assertThat(told(alertNotifier)).isEmpty();
 
     freeBytes = 9;
-    assertThat(told(duty)).singleElement().asString().contains("disk /srv of machine beta");
+    assertThat(told(alertNotifier))
+        .singleElement()
+        .asString()
+        .contains("disk /srv of machine beta");
     freeBytes = 12;
-    assertThat(told(duty)).isEmpty();
+    assertThat(told(alertNotifier)).isEmpty();
     freeBytes = 20;
-    assertThat(told(duty)).singleElement().asString().contains("resolved");
+    assertThat(told(alertNotifier)).singleElement().asString().contains("resolved");
   }
 
   @Test
@@ -195,13 +198,13 @@ final class AlertsTest {
 
   @Test
   void aNoticeThatFailsIsSentLater() {
-    AlertDuty duty = newLeader();
+    AlertNotifier alertNotifier = newLeader();
     freeBytes = 0;
     broken = true;
-    assertThat(told(duty)).isEmpty();
+    assertThat(told(alertNotifier)).isEmpty();
 
     broken = false;
-    assertThat(told(duty)).hasSize(1);
+    assertThat(told(alertNotifier)).hasSize(1);
   }
 
   /// The tunnel leads to a socket that never speaks TLS, so the notice can't arrive.

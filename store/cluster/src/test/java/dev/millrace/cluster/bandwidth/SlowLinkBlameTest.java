@@ -37,16 +37,16 @@ final class SlowLinkBlameTest {
     private final NodeId id;
     private final long up;
     private final long down;
-    private final LineProbe probe;
+    private final NetworkLinkProbe probe;
     private MachineTraffic total = new MachineTraffic(0, 0);
     private int requests = 1;
 
     Pc(char kind, long slow) {
-      var view = LineProbeTest.join(cluster, pcs.size() + 1);
+      var view = NetworkLinkProbeTest.join(cluster, pcs.size() + 1);
       id = view.self();
       up = kind == 'u' || kind == 'b' ? slow : FAST;
       down = kind == 'd' || kind == 'b' ? slow : FAST;
-      probe = new LineProbe(view, this, () -> requests, this::traffic, this);
+      probe = new NetworkLinkProbe(view, this, () -> requests, this::traffic, this);
       pcs.put(id, this);
     }
 
@@ -80,8 +80,11 @@ final class SlowLinkBlameTest {
       Pc peer = Objects.requireNonNull(pcs.get(node));
       if (request instanceof Direction direction) {
         return procedure
-            .answer()
-            .read(LineProbe.CROSS_CHECK.answer().write(peer.probe.crossCheck(id, direction)));
+            .response()
+            .read(
+                NetworkLinkProbe.CROSS_CHECK
+                    .response()
+                    .write(peer.probe.crossCheck(id, direction)));
       }
       pass(0.001);
       if (!Bytes.EMPTY.equals(request)) {
@@ -91,7 +94,7 @@ final class SlowLinkBlameTest {
             (double) ProbeTransfers.PIECE_BYTES
                 / (upload ? Math.min(up, peer.down) : Math.min(down, peer.up)));
       }
-      return procedure.answer().read(new byte[0]);
+      return procedure.response().read(new byte[0]);
     }
 
     @Override

@@ -91,7 +91,7 @@ final class ClusterDutiesTest {
         .extracting(NodeDuties::node)
         .containsExactly(old);
 
-    for (int i = 0; i < ClusterDuties.MISSED_ANSWERS; i++) {
+    for (int i = 0; i < ClusterDuties.MISSED_RESPONSES; i++) {
       assertThat(reports.reminders()).isEmpty();
       assertThat(poll().problems()).isEmpty();
     }

@@ -24,7 +24,7 @@ final class DiskProbeTest {
     for (int millis : List.of(4000, 4000, 10, 2000, 2000, 2000, 10)) {
       syncs.add(() -> clock.advanceMillis(millis));
       probe.step();
-      lasting.add(probe.slowness().lasting());
+      lasting.add(probe.latency().lasting());
     }
     assertThat(lasting).containsExactly(false, false, false, false, false, true, false);
 

@@ -18,12 +18,12 @@ import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.model.cluster.NodeUsage;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Catalog;
-import dev.millrace.net.Term;
+import dev.millrace.net.LeadershipTerm;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.member.Enrollment;
 import dev.millrace.net.member.MemberSettings;
 import dev.millrace.net.member.Membership;
-import dev.millrace.net.member.NodeFacts;
+import dev.millrace.net.member.NodeStatusSources;
 import dev.millrace.net.peer.Procedures;
 import dev.millrace.testkit.FreePorts;
 import dev.millrace.testkit.MemoryCatalog;
@@ -77,7 +77,7 @@ final class Lab implements AutoCloseable {
   private long termCount;
 
   private record FixedTerm(long lineage, long number, Catalog catalog, long appliedIndex)
-      implements Term {
+      implements LeadershipTerm {
     @Override
     public long appliedMillis() {
       return 0;
@@ -158,7 +158,7 @@ final class Lab implements AutoCloseable {
       procedures = new Procedures(membership);
       membership.start(
           procedures,
-          new NodeFacts(() -> USAGE, () -> EQUIPMENT, () -> 3, () -> LocalProblems.NONE),
+          new NodeStatusSources(() -> USAGE, () -> EQUIPMENT, () -> 3, () -> LocalProblems.NONE),
           refusals::add,
           new Duties(this));
       return this;

@@ -25,8 +25,8 @@ import dev.millrace.net.member.Enrollment;
 import dev.millrace.net.member.Entropy;
 import dev.millrace.net.member.SessionListener;
 import dev.millrace.net.messenger.LocalIdentity;
-import dev.millrace.net.messenger.Members;
-import dev.millrace.net.messenger.Receiver;
+import dev.millrace.net.messenger.MemberKeys;
+import dev.millrace.net.messenger.RequestHandler;
 import dev.millrace.net.messenger.ZmqMessenger;
 import dev.millrace.net.trust.Credential;
 import dev.millrace.net.trust.Identity;
@@ -34,6 +34,10 @@ import dev.millrace.net.trust.PeerTrust;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.TestKeys;
 import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.crypto.HeartbeatSessionKey;
+import dev.millrace.wire.crypto.MasterKeys;
+import dev.millrace.wire.crypto.SessionCipher;
+import dev.millrace.wire.crypto.WorkPermit;
 import dev.millrace.wire.keys.TaskKeys;
 import dev.millrace.wire.member.Certificates;
 import dev.millrace.wire.member.Hello;
@@ -50,10 +54,6 @@ import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.ControlCall;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
-import dev.millrace.wire.seal.MasterKeys;
-import dev.millrace.wire.seal.Permit;
-import dev.millrace.wire.seal.PulseKey;
-import dev.millrace.wire.seal.SessionSeal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -113,7 +113,7 @@ final class MembershipTest {
   private static Bytes order(Node from, Node to, Bytes content) {
     return from.membership()
         .messenger()
-        .ask(
+        .call(
             Identity.of(Lab.CLUSTER, from.sees(to)),
             new ControlCall(ORDER.path(), content).message(),
             Lab.LONG)
@@ -134,26 +134,26 @@ final class MembershipTest {
   void theKeyOfASessionSealsTheKeysOfAJobForThatNodeAlone() {
     Node node = lab.join(first, Role.WORKER);
     JobId job = new JobId(new Id128(1, 2));
-    VersionId answer = JobVersions.answer(job);
+    VersionId answer = JobVersions.resultVersionId(job);
     Bucket bucket = lab.catalog.withBucket("lab", StoragePolicy.AUTO);
     MasterKeys ring = TestKeys.ring();
     TaskKeys keys =
         new TaskKeys(
-            Permit.issue(ring, node.id, bucket.name(), answer),
+            WorkPermit.issue(ring, node.id, bucket.name(), answer),
             bucket,
             ring.recoveryKey(answer),
             Map.of());
 
-    Bytes sealed =
+    Bytes encrypted =
         first
             .membership()
             .sessionListener()
-            .seal(node.id)
+            .cipher(node.id)
             .orElseThrow()
-            .seal(job, TaskKeys.CODEC.write(keys), new SecureRandom());
+            .encrypt(job, TaskKeys.CODEC.write(keys), new SecureRandom());
 
-    assertThat(node.membership().seals().open(job, sealed)).isEqualTo(keys);
-    assertThatThrownBy(() -> first.membership().seals().open(job, sealed))
+    assertThat(node.membership().sessionKeys().decrypt(job, encrypted)).isEqualTo(keys);
+    assertThatThrownBy(() -> first.membership().sessionKeys().decrypt(job, encrypted))
         .hasMessageContaining("not encrypted for a session of this worker");
   }
 
@@ -495,30 +495,31 @@ final class MembershipTest {
     try (ZmqMessenger messenger =
         new ZmqMessenger(self, Optional.empty(), receiver, receiver, node)) {
       messenger.connect(Map.of(master, first.addresses.control().resolve()));
-      UnaryOperator<Message> carrier = message -> messenger.ask(master, message, Lab.LONG);
-      assertThatThrownBy(() -> Ready.EXCHANGE.ask(ready, carrier))
+      UnaryOperator<Message> carrier = message -> messenger.call(master, message, Lab.LONG);
+      assertThatThrownBy(() -> Ready.EXCHANGE.call(ready, carrier))
           .hasMessageContaining("not granted");
       assertThatThrownBy(() -> carrier.apply(Message.of(MessageType.HELLO, Bytes.EMPTY)))
           .hasMessageContaining("damaged");
-      Hello.Welcome welcome = Hello.EXCHANGE.ask(hello, carrier);
+      Hello.Welcome welcome = Hello.EXCHANGE.call(hello, carrier);
       messenger.granted(welcome.generation());
       SecretKey key =
-          PulseKey.derive(welcome.secret(), ready.salt(), node.id, welcome.generation());
+          HeartbeatSessionKey.derive(welcome.secret(), ready.salt(), node.id, welcome.generation());
       // A delayed HELLO arrives before the READY, which has no key id, as in release 0.5.
-      Hello.EXCHANGE.ask(hello, carrier);
-      Ready.EXCHANGE.ask(ready, carrier);
+      Hello.EXCHANGE.call(hello, carrier);
+      Ready.EXCHANGE.call(ready, carrier);
       assertLeaderUses(key, node);
-      assertThatThrownBy(() -> Ready.EXCHANGE.ask(ready, carrier))
+      assertThatThrownBy(() -> Ready.EXCHANGE.call(ready, carrier))
           .hasMessageContaining("without a WELCOME");
-      Hello.EXCHANGE.ask(hellos.apply(true), carrier);
+      Hello.EXCHANGE.call(hellos.apply(true), carrier);
       Ready stale =
-          new Ready(ready.salt(), 9, 1, "", 6, Lab.USAGE, Lab.EQUIPMENT, PulseKey.id(key));
-      assertThatThrownBy(() -> Ready.EXCHANGE.ask(stale, carrier))
+          new Ready(
+              ready.salt(), 9, 1, "", 6, Lab.USAGE, Lab.EQUIPMENT, HeartbeatSessionKey.id(key));
+      assertThatThrownBy(() -> Ready.EXCHANGE.call(stale, carrier))
           .hasMessageContaining("earlier WELCOME");
       assertLeaderUses(key, node);
-      await("probes identify the key", () -> receiver.keyId.equals(PulseKey.id(key)));
+      await("probes identify the key", () -> receiver.keyId.equals(HeartbeatSessionKey.id(key)));
       Hello.Introduction asMaster = new Hello.Introduction(first.id, master.curveKey(), hello);
-      assertThatThrownBy(() -> Hello.INTRODUCE.ask(asMaster, carrier))
+      assertThatThrownBy(() -> Hello.INTRODUCE.call(asMaster, carrier))
           .hasMessageContaining("is not the leader");
 
       await(
@@ -531,18 +532,19 @@ final class MembershipTest {
 
   private void assertLeaderUses(SecretKey key, Node node) {
     SessionListener listener = first.membership().sessionListener();
-    await("the session is open", () -> listener.seal(node.id).isPresent());
+    await("the session is open", () -> listener.cipher(node.id).isPresent());
     JobId job = new JobId(new Id128(1, 1));
-    Bytes sealed = listener.seal(node.id).orElseThrow().seal(job, new byte[1], new SecureRandom());
-    assertThat(new SessionSeal(key).open(job, sealed)).isPresent();
+    Bytes encrypted =
+        listener.cipher(node.id).orElseThrow().encrypt(job, new byte[1], new SecureRandom());
+    assertThat(new SessionCipher(key).decrypt(job, encrypted)).isPresent();
   }
 
-  private static final class AnswersProbes implements Members, Receiver {
+  private static final class AnswersProbes implements MemberKeys, RequestHandler {
     volatile Bytes keyId = Bytes.EMPTY;
 
     @Override
-    public Message answer(Identity from, Message request, Duration within) {
-      return Probe.EXCHANGE.answer(
+    public Message handle(Identity from, Message request, Duration within) {
+      return Probe.EXCHANGE.handle(
           request,
           probe -> {
             keyId = probe.keyId();
@@ -551,7 +553,7 @@ final class MembershipTest {
     }
 
     @Override
-    public Message greet(Identity claimed, Message hello) {
+    public Message handleHello(Identity claimed, Message hello) {
       throw new AssertionError("it does not listen");
     }
 

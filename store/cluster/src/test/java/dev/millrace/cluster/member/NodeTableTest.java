@@ -45,38 +45,39 @@ final class NodeTableTest {
   void aSilentNodeIsSuspectThenLostAndReturnsOnlyByASession() {
     table.add(NODE, OPEN);
     assertThat(run(20, () -> {})).isEqualTo(Map.of(1000, SUSPECT, 10_000, LOST));
-    assertThat(run(2, () -> table.pulsed(NODE))).isEmpty();
-    assertThat(run(2, () -> table.answered(NODE))).isEqualTo(Map.of(100, OPEN));
+    assertThat(run(2, () -> table.onHeartbeat(NODE))).isEmpty();
+    assertThat(run(2, () -> table.recordResponse(NODE))).isEqualTo(Map.of(100, OPEN));
   }
 
   @Test
   void aPulseEndsASuspicion() {
     table.add(NODE, OPEN);
     run(2, () -> {});
-    assertThat(run(1, () -> table.pulsed(NODE))).isEqualTo(Map.of(100, OPEN));
+    assertThat(run(1, () -> table.onHeartbeat(NODE))).isEqualTo(Map.of(100, OPEN));
   }
 
   @Test
   void aNodeThatWasSlowGetsMoreTimeForAWhile() {
     table.add(NODE, OPEN);
     run(2, () -> {});
-    run(1, () -> table.answered(NODE));
+    run(1, () -> table.recordResponse(NODE));
     assertThat(run(5, () -> {})).isEqualTo(Map.of(3900, SUSPECT));
-    run(61, () -> table.answered(NODE));
+    run(61, () -> table.recordResponse(NODE));
     assertThat(run(2, () -> {})).isEqualTo(Map.of(900, SUSPECT));
   }
 
   @Test
   void answersAloneKeepANodeOpen() {
     table.add(NODE, OPEN);
-    assertThat(run(60, () -> table.answered(NODE))).isEmpty();
-    assertThat(table.answersOnly(NODE)).isTrue();
+    assertThat(run(60, () -> table.recordResponse(NODE))).isEmpty();
+    assertThat(table.respondsOnlyToProbes(NODE)).isTrue();
   }
 
   @Test
   void pulsesAloneOnlyDelayTheLoss() {
     table.add(NODE, OPEN);
-    assertThat(run(60, () -> table.pulsed(NODE))).isEqualTo(Map.of(5000, SUSPECT, 14_000, LOST));
+    assertThat(run(60, () -> table.onHeartbeat(NODE)))
+        .isEqualTo(Map.of(5000, SUSPECT, 14_000, LOST));
   }
 
   @Test
@@ -94,23 +95,23 @@ final class NodeTableTest {
   @Test
   void aNodeIsNotOpenBeforeItsSession() {
     table.add(NODE, JOINING);
-    assertThat(run(20, () -> table.pulsed(NODE))).isEmpty();
-    run(1, () -> table.answered(NODE));
+    assertThat(run(20, () -> table.onHeartbeat(NODE))).isEmpty();
+    run(1, () -> table.recordResponse(NODE));
     table.restarted(NODE);
-    run(1, () -> table.pulsed(NODE));
+    run(1, () -> table.onHeartbeat(NODE));
     assertThat(table.liveness(NODE)).isEqualTo(SUSPECT);
   }
 
   @Test
   void moreThanHalfAtOnceIsAFaultOfTheNetwork() {
     NODES.forEach(node -> table.add(node, OPEN));
-    run(5, () -> NODES.subList(2, 4).forEach(table::answered));
-    run(600, () -> table.answered(NODES.getLast()));
+    run(5, () -> NODES.subList(2, 4).forEach(table::recordResponse));
+    run(600, () -> table.recordResponse(NODES.getLast()));
     assertThat(table.vanishedTogether(NODES)).isTrue();
 
-    run(1, () -> table.answered(NODE));
+    run(1, () -> table.recordResponse(NODE));
     assertThat(table.vanishedTogether(NODES)).as("half of them").isFalse();
-    run(20, () -> table.answered(NODES.getLast()));
+    run(20, () -> table.recordResponse(NODES.getLast()));
     assertThat(table.vanishedTogether(NODES)).as("the third much later").isFalse();
   }
 }

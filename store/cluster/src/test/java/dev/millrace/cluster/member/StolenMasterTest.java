@@ -22,11 +22,11 @@ import dev.millrace.net.trust.Der;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.net.trust.NodeKeySelector;
 import dev.millrace.testkit.TestKeys;
+import dev.millrace.wire.crypto.KeyFingerprint;
 import dev.millrace.wire.member.ClusterSecrets;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
-import dev.millrace.wire.seal.KeyFingerprint;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.security.cert.CertificateException;
@@ -56,7 +56,7 @@ final class StolenMasterTest {
     Lab.await("it is a master", stolen.membership()::isMaster);
     Credential own = stolen.membership().ownKey().newest();
     ClusterSecrets secrets =
-        ClusterSecrets.sealedBy(TestKeys.ring())
+        ClusterSecrets.encryptedBy(TestKeys.ring())
             .read(stolen.membership().sessionListener().secrets().toArray());
     List<Credential> shown = new ArrayList<>(List.of(own));
     for (Credential authority :

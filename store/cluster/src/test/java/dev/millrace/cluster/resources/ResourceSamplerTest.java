@@ -59,7 +59,7 @@ final class ResourceSamplerTest {
     var report = sampler.report(60);
     assertThat(report.current().map(ResourceSample::cpuPercent)).hasValue(20);
     assertThat(report.history()).extracting(ResourceSample::cpuPercent).containsExactly(50);
-    var codec = ClusterResources.REPORT.answer();
+    var codec = ClusterResources.REPORT.response();
     assertThat(codec.read(codec.write(report))).isEqualTo(report);
   }
 

@@ -65,7 +65,7 @@ final class RationedCountsTest {
 
   private void stepAfter(int seconds) {
     world.clock.advanceMillis(seconds * 1_000L);
-    storage.ask(World.id(1));
+    storage.requestInventory(World.id(1));
     census.step();
   }
 

@@ -230,7 +230,7 @@ final class RepairTest {
 
   @Test
   void theThrottleHoldsEachNodeToItsRateInBothDirections() {
-    Throttle throttle = new Throttle(100, _ -> false);
+    RepairThrottle throttle = new RepairThrottle(100, _ -> false);
     assertThat(throttle.reserve(0, World.id(1), World.id(2), 200)).isZero();
     assertThat(throttle.reserve(0, World.id(1), World.id(3), 100)).hasSeconds(2);
     assertThat(throttle.reserve(1_000_000_000, World.id(4), World.id(2), 100)).hasSeconds(1);
@@ -239,7 +239,7 @@ final class RepairTest {
 
   @Test
   void aRepairWithoutARateStillGivesWayToUsers() {
-    Throttle throttle = new Throttle(0, World.id(2)::equals);
+    RepairThrottle throttle = new RepairThrottle(0, World.id(2)::equals);
     long second = 1_000_000_000;
     throttle.giveWay(0, second, World.id(1), World.id(3));
     assertThat(throttle.reserve(second, World.id(1), World.id(3), 100)).isZero();

@@ -39,7 +39,7 @@ import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.Standing;
 import dev.millrace.net.Catalog;
-import dev.millrace.net.Term;
+import dev.millrace.net.LeadershipTerm;
 import dev.millrace.net.VolumeLease;
 import dev.millrace.net.VolumeService;
 import dev.millrace.net.stripe.StripeCoder;
@@ -50,7 +50,7 @@ import dev.millrace.testkit.MemoryNodes;
 import dev.millrace.testkit.SampleChunks;
 import dev.millrace.testkit.SettableClock;
 import dev.millrace.testkit.TestValues;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.Inventory;
 import dev.millrace.wire.volume.VolumePart;
@@ -217,7 +217,7 @@ final class World implements MemberRegistry {
 
   void send(VolumeLease lease, ChunkId chunk, NodeId member) {
     Volume row = lease.volume();
-    SealedChunk whole = SampleChunks.of(chunk, CHUNK_BYTES);
+    EncryptedChunk whole = SampleChunks.of(chunk, CHUNK_BYTES);
     nodes
         .chunks(member)
         .put(
@@ -335,18 +335,18 @@ final class World implements MemberRegistry {
     Volume row = row(chunk);
     List<VolumePart> places = VolumePart.of(row);
     assertThat(parts(chunk)).as("%s", row).containsExactlyInAnyOrderElementsOf(places);
-    SealedChunk whole = SampleChunks.of(chunk, CHUNK_BYTES);
-    List<SealedChunk> expected =
+    EncryptedChunk whole = SampleChunks.of(chunk, CHUNK_BYTES);
+    List<EncryptedChunk> expected =
         row.policy() instanceof StoragePolicy.Erasure policy
             ? StripeCoder.cut(whole, policy)
             : Collections.nCopies(places.size(), whole);
     for (int i = 0; i < places.size(); i++) {
-      SealedChunk found =
+      EncryptedChunk found =
           nodes
               .chunks(places.get(i).node())
               .readWhole(SampleChunks.context(0), expected.get(i).id())
               .orElseThrow();
-      assertThat(SampleChunks.sealed(found)).isEqualTo(SampleChunks.sealed(expected.get(i)));
+      assertThat(SampleChunks.encrypted(found)).isEqualTo(SampleChunks.encrypted(expected.get(i)));
       assertThat(found.recovery()).isEqualTo(expected.get(i).recovery());
     }
   }
@@ -392,7 +392,7 @@ final class World implements MemberRegistry {
   }
 
   /// A term whose catalog refuses all calls after the next election.
-  private final class Leadership implements Term, Catalog {
+  private final class Leadership implements LeadershipTerm, Catalog {
     private final long own;
     private final long ownLineage = lineage;
 

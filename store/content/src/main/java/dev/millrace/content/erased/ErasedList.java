@@ -18,7 +18,7 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.net.Catalog;
-import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -35,8 +35,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// The list of everything that has been erased, as hashes ([Marks]) with the time of each erasure.
-/// Immutable. See decision 91.
+/// The list of everything that has been erased, as hashes ([ErasureHashes]) with the time of each
+/// erasure. Immutable. See decision 91.
 ///
 /// In the catalog, each mark is a general record whose value is its time in decimal. The serialized
 /// form has this layout, with big-endian numbers:
@@ -78,7 +78,7 @@ public final class ErasedList {
   /// Whether an erasure destroyed this exact version. Needs only one query.
   public static boolean hasVersion(Catalog catalog, VersionId id) {
     return catalog
-        .query(new CatalogQuery.GetRecord(KIND, Marks.version(id).toString()))
+        .query(new CatalogQuery.GetRecord(KIND, ErasureHashes.version(id).toString()))
         .isPresent();
   }
 
@@ -161,7 +161,7 @@ public final class ErasedList {
   /// Returns the erasures that also removed mixed results, which were derived from other files as
   /// well.
   public ErasedList withMixed() {
-    return withTimes(time -> marks.containsKey(Marks.withMixed(time)));
+    return withTimes(time -> marks.containsKey(ErasureHashes.withMixed(time)));
   }
 
   private ErasedList withTimes(LongPredicate wanted) {
@@ -173,55 +173,64 @@ public final class ErasedList {
   /// Whether a version from an earlier state of the store, such as a backup, was erased, or would
   /// have been if it had still existed.
   public boolean covers(StoredVersion version, MasterKeys keys) {
-    if (isEmpty() || version.bucket().equals(BucketName.CATALOG) || spares(version)) {
+    if (isEmpty() || version.bucket().equals(BucketName.CATALOG) || exempts(version)) {
       return false;
     }
     boolean isPart =
         version.bucket().equals(BucketName.UPLOADS) || version.key().value().contains(".parts/");
-    return marks.containsKey(Marks.version(version.id()))
-        || version.stored().producer().map(Marks::job).filter(marks::containsKey).isPresent()
+    return marks.containsKey(ErasureHashes.version(version.id()))
+        || version
+            .stored()
+            .producer()
+            .map(ErasureHashes::job)
+            .filter(marks::containsKey)
+            .isPresent()
         || (coversName(KeyScope.of(version.bucket(), version.key()), version.storedMillis())
-            && !marks.containsKey(Marks.moved(version.id())))
+            && !marks.containsKey(ErasureHashes.moved(version.id())))
         || (version.bucket().equals(BucketName.INPUTS)
-            && has(Marks.localInput(ContentTag.of(version)), version.storedMillis()))
-        || marks.containsKey(Marks.storage(version, keys))
-        || (isPart && marks.containsKey(Marks.parts(version, keys)))
+            && has(ErasureHashes.localInput(ContentTag.of(version)), version.storedMillis()))
+        || marks.containsKey(ErasureHashes.storage(version, keys))
+        || (isPart && marks.containsKey(ErasureHashes.parts(version, keys)))
         || isRebuiltResult(version);
   }
 
   /// Recognizes an erased job's output by its version id or first chunk, because a rebuilt catalog
   /// doesn't record which job produced a version.
   private boolean isRebuiltResult(StoredVersion version) {
-    return marks.containsKey(Marks.family(version.id()))
+    return marks.containsKey(ErasureHashes.family(version.id()))
         || (version.stored().content() instanceof Content.Chunked(Manifest manifest)
-            && manifest.chunks().stream().limit(1).map(Marks::chunk).anyMatch(marks::containsKey));
+            && manifest.chunks().stream()
+                .limit(1)
+                .map(ErasureHashes::chunk)
+                .anyMatch(marks::containsKey));
   }
 
   /// Whether a file that was stored under this name at the given time is covered by the erasure of
   /// that name or of a parent folder.
   public boolean coversName(KeyScope file, long millis) {
-    return file.withAncestors().stream().anyMatch(scope -> has(Marks.name(scope), millis))
+    return file.withAncestors().stream().anyMatch(scope -> has(ErasureHashes.name(scope), millis))
         && !sparesName(file, millis);
   }
 
   /// Whether an erasure explicitly spared this version, and no erasure has destroyed it.
-  public boolean spares(StoredVersion version) {
-    Id128 own = Marks.version(version.id());
+  public boolean exempts(StoredVersion version) {
+    Id128 own = ErasureHashes.version(version.id());
     return !marks.containsKey(own)
-        && (marks.containsKey(Marks.spared(own))
+        && (marks.containsKey(ErasureHashes.exemption(own))
             || sparesName(KeyScope.of(version.bucket(), version.key()), version.storedMillis()));
   }
 
   /// Whether a version was spared or moved, so that the mark for its name doesn't apply to it.
   public boolean isAnotherFile(VersionId id) {
-    Id128 own = Marks.version(id);
+    Id128 own = ErasureHashes.version(id);
     return !marks.containsKey(own)
-        && (marks.containsKey(Marks.spared(own)) || marks.containsKey(Marks.moved(id)));
+        && (marks.containsKey(ErasureHashes.exemption(own))
+            || marks.containsKey(ErasureHashes.moved(id)));
   }
 
   private boolean sparesName(KeyScope file, long millis) {
     return file.withAncestors().stream()
-        .anyMatch(scope -> has(Marks.spared(Marks.name(scope)), millis));
+        .anyMatch(scope -> has(ErasureHashes.exemption(ErasureHashes.name(scope)), millis));
   }
 
   private boolean has(Id128 mark, long millis) {

@@ -2,8 +2,9 @@
 /// don't come back.
 ///
 /// Start with `ErasedList`, whose `covers` method decides whether a restored version must be
-/// removed. Its entries are hashes computed by `Marks`, so the list contains no names. The list is
-/// stored in the catalog, and `ErasedListFile` in the parent package copies it to the volumes.
+/// removed. Its entries are hashes computed by `ErasureHashes`, so the list contains no names. The
+/// list is stored in the catalog, and `ErasedListFile` in the parent package copies it to the
+/// volumes.
 @NullMarked
 package dev.millrace.content.erased;
 

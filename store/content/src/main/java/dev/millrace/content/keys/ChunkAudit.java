@@ -7,8 +7,8 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.VersionId;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.seal.RecoveryCodec;
-import dev.millrace.wire.seal.RecoveryHeader;
+import dev.millrace.wire.crypto.RecoveryCodec;
+import dev.millrace.wire.crypto.RecoveryHeader;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -85,7 +85,7 @@ final class ChunkAudit {
 
   private Optional<RecoveryHeader> header(ChunkInfo chunk) {
     try {
-      return Optional.of(codec.open(chunk.id(), chunk.recovery()));
+      return Optional.of(codec.decrypt(chunk.id(), chunk.recovery()));
     } catch (MillraceException _) {
       return Optional.empty(); // Not encrypted by any of this cluster's keys.
     }

@@ -32,12 +32,12 @@ import dev.millrace.net.StepSnapshot;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.net.peer.Procedures;
+import dev.millrace.wire.crypto.MasterKeys;
+import dev.millrace.wire.crypto.RecoveryCodec;
+import dev.millrace.wire.crypto.SessionCipher;
+import dev.millrace.wire.crypto.WorkPermit;
 import dev.millrace.wire.keys.KeyCalls;
 import dev.millrace.wire.keys.TaskKeys;
-import dev.millrace.wire.seal.MasterKeys;
-import dev.millrace.wire.seal.Permit;
-import dev.millrace.wire.seal.RecoveryCodec;
-import dev.millrace.wire.seal.SessionSeal;
 import java.security.SecureRandom;
 import java.util.HashSet;
 import java.util.List;
@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
 /// term, and keeps no state that the next leader needs. Thread-safe.
 ///
 /// The primary balancer asks it to encrypt a task's keys for the worker that will run the task. The
-/// keys include a [Permit], which the worker presents to request anything that the task order
+/// keys include a [WorkPermit], which the worker presents to request anything that the task order
 /// doesn't contain.
 public final class JobKeyServer implements Registration {
   private static final Logger LOG = LoggerFactory.getLogger(JobKeyServer.class);
@@ -72,7 +72,7 @@ public final class JobKeyServer implements Registration {
   ///
   /// @param sessions looks up the key of this master's session with a node
   public record Secrets(
-      MasterKeys keys, Function<NodeId, Optional<SessionSeal>> sessions, SecureRandom random) {}
+      MasterKeys keys, Function<NodeId, Optional<SessionCipher>> sessions, SecureRandom random) {}
 
   private final Catalog catalog;
   private final Secrets secrets;
@@ -105,10 +105,10 @@ public final class JobKeyServer implements Registration {
             duties.start(Duty.OPEN_JOBS, jobs::dropOld),
             procedures.serve(KeyCalls.NEW_KEY, (_, _) -> keys.newDataKey()),
             procedures.serve(
-                KeyCalls.SEAL,
+                KeyCalls.TASK_KEYS,
                 (caller, request) -> {
                   primary.accept(caller, request.epoch());
-                  return seal(request);
+                  return encrypt(request);
                 }),
             procedures.serve(KeyCalls.VERIFY, (_, claim) -> verify(claim)),
             procedures.serve(
@@ -129,9 +129,9 @@ public final class JobKeyServer implements Registration {
             procedures.serve(KeyCalls.DISCARD, this::discard));
   }
 
-  private Bytes seal(KeyCalls.SealRequest request) {
+  private Bytes encrypt(KeyCalls.TaskKeysRequest request) {
     NodeId host = request.host();
-    SessionSeal session =
+    SessionCipher session =
         secrets
             .sessions()
             .apply(host)
@@ -146,8 +146,9 @@ public final class JobKeyServer implements Registration {
             .gather(Gatherers.mapConcurrent(QUERIES_AT_A_TIME, input -> keyOf(job, input)));
     Set<WrappedKey> names = new HashSet<>(ofInputs.toList());
     names.add(job.sessionKey());
-    TaskKeys granted = grant(host, job.spec().outputBucket(), JobVersions.answer(job.id()), names);
-    return session.seal(job.id(), TaskKeys.CODEC.write(granted), secrets.random());
+    TaskKeys granted =
+        grant(host, job.spec().outputBucket(), JobVersions.resultVersionId(job.id()), names);
+    return session.encrypt(job.id(), TaskKeys.CODEC.write(granted), secrets.random());
   }
 
   /// Returns the data key that the balancer supplied for an input, after checking that it matches
@@ -175,13 +176,13 @@ public final class JobKeyServer implements Registration {
 
   private TaskKeys grant(NodeId node, BucketName bucket, VersionId version, Set<WrappedKey> names) {
     return new TaskKeys(
-        Permit.issue(keys, node, bucket, version),
+        WorkPermit.issue(keys, node, bucket, version),
         catalog.query(new CatalogQuery.GetBucket(bucket)),
         keys.recoveryKey(version),
         names.stream().collect(Collectors.toMap(name -> name, keys::unwrap)));
   }
 
-  private Done verify(KeyCalls.Claim claim) {
+  private Done verify(KeyCalls.OutputClaim claim) {
     TaskId task = claim.task();
     audit.require(
         "output of task " + task + " of job " + claim.job(),
@@ -191,15 +192,16 @@ public final class JobKeyServer implements Registration {
   }
 
   /// Creates a handler that serves only callers with a valid permit for a job that hasn't ended.
-  private <Q, A> Procedures.Handler<KeyCalls.Permitted<Q>, A> ofJob(BiFunction<Job, Q, A> answer) {
-    return (caller, asked) -> answer.apply(jobOf(caller, asked.permit()), asked.request());
+  private <Q, A> Procedures.Handler<KeyCalls.Permitted<Q>, A> ofJob(
+      BiFunction<Job, Q, A> response) {
+    return (caller, asked) -> response.apply(jobOf(caller, asked.permit()), asked.request());
   }
 
-  private Job jobOf(NodeId caller, Permit permit) {
+  private Job jobOf(NodeId caller, WorkPermit permit) {
     return jobOf(caller, permit, jobs::require);
   }
 
-  private Job jobOf(NodeId caller, Permit permit, Function<JobId, Job> find) {
+  private Job jobOf(NodeId caller, WorkPermit permit, Function<JobId, Job> find) {
     requireIssued(caller, permit);
     Job job = find.apply(permit.job());
     if (!permit.isAsNewAs(job.sessionKey())) {
@@ -208,7 +210,7 @@ public final class JobKeyServer implements Registration {
     return job;
   }
 
-  private void requireIssued(NodeId caller, Permit permit) {
+  private void requireIssued(NodeId caller, WorkPermit permit) {
     if (!permit.wasIssuedTo(caller, keys)) {
       LOG.warn("event=permit-refused node={} version={}", caller, permit.version());
       throw ChunkAudit.refusal(

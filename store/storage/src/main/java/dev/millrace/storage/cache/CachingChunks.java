@@ -8,7 +8,7 @@ import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkService;
 import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.util.Optional;
 
 /// A `ChunkService` that reads from the node's volumes, and falls back to its cached parts. Only
@@ -21,7 +21,7 @@ public record CachingChunks(ChunkService volumes, PartCache cache) implements Ch
   }
 
   @Override
-  public void put(ChunkContext context, SealedChunk chunk) {
+  public void put(ChunkContext context, EncryptedChunk chunk) {
     withRoom(() -> volumes.put(context, chunk));
   }
 

@@ -8,7 +8,7 @@ import dev.millrace.net.StorageNodes;
 import dev.millrace.net.duty.DutyRun;
 import dev.millrace.net.duty.Wakeup;
 import dev.millrace.wire.Crc;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.access.PartCalls;
 import dev.millrace.wire.access.PartCalls.Located;
 import dev.millrace.wire.access.PartCalls.Part;
@@ -43,16 +43,16 @@ public final class PartCache {
 
   private static final long FETCH_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(5);
-  private static final int PART_BYTES = PartCalls.FRAMES * SealedChunk.SEALED_FRAME_BYTES;
+  private static final int PART_BYTES = PartCalls.FRAMES * EncryptedChunk.ENCRYPTED_FRAME_BYTES;
 
   /// The disk space available to the cache.
   ///
   /// @param mostBytes the limit on the total size of all parts
   /// @param spareBytes the free space that isn't needed for anything else. Negative if space is
   ///   short
-  public record Room(long mostBytes, long spareBytes) {}
+  public record Capacity(long mostBytes, long spareBytes) {}
 
-  private record Held(Part part, int lengthBytes, int crc) {}
+  private record CachedPart(Part part, int lengthBytes, int crc) {}
 
   private record Key(ChunkId chunk, int firstFrame) {
     Key(Part part) {
@@ -64,18 +64,18 @@ public final class PartCache {
 
   private final Path folder;
 
-  private final Supplier<Room> room;
+  private final Supplier<Capacity> capacity;
   private final Clock clock;
-  private final Map<Key, Held> held = new ConcurrentHashMap<>();
+  private final Map<Key, CachedPart> cachedParts = new ConcurrentHashMap<>();
   private volatile Order order = new Order(Map.of(), 0);
   private volatile long pausedUntilNanos;
   private boolean cleaned;
   private final Wakeup ordered = new Wakeup();
 
-  public PartCache(Path folder, Supplier<Room> room, Clock clock) {
+  public PartCache(Path folder, Supplier<Capacity> capacity, Clock clock) {
     this.folder = folder;
 
-    this.room = room;
+    this.capacity = capacity;
     this.clock = clock;
     this.pausedUntilNanos = clock.nanoTime();
   }
@@ -88,7 +88,7 @@ public final class PartCache {
     order = new Order(wanted, clock.nanoTime());
     ordered.signal();
     return parts.stream()
-        .filter(one -> held.containsKey(new Key(one.part())))
+        .filter(one -> cachedParts.containsKey(new Key(one.part())))
         .map(one -> new Located(one.part(), List.of()))
         .toList();
   }
@@ -103,12 +103,12 @@ public final class PartCache {
       Order now = order;
       boolean alive = clock.nanoTime() - now.sinceNanos() < ORDER_LIFETIME.toNanos();
       Map<Key, Located> wanted = alive ? now.parts() : Map.of();
-      held.keySet().stream().filter(key -> !wanted.containsKey(key)).forEach(this::drop);
-      if (!held.isEmpty() && room.get().spareBytes() < 0) {
+      cachedParts.keySet().stream().filter(key -> !wanted.containsKey(key)).forEach(this::drop);
+      if (!cachedParts.isEmpty() && capacity.get().spareBytes() < 0) {
         makeRoom();
       }
       fill(nodes, wanted, now);
-      if (wanted.isEmpty() && held.isEmpty()) {
+      if (wanted.isEmpty() && cachedParts.isEmpty()) {
         DutyRun.idleUntil(ordered);
       }
     } catch (IOException e) {
@@ -134,7 +134,7 @@ public final class PartCache {
   private void fill(StorageNodes nodes, Map<Key, Located> wanted, Order begun) throws IOException {
     Set<NodeId> failed = new HashSet<>();
     for (Located one : wanted.values()) {
-      if (held.containsKey(new Key(one.part()))) {
+      if (cachedParts.containsKey(new Key(one.part()))) {
         continue;
       }
       if (order.sinceNanos() != begun.sinceNanos()
@@ -152,8 +152,9 @@ public final class PartCache {
   }
 
   private boolean hasRoom() {
-    Room now = room.get();
-    return now.spareBytes() >= PART_BYTES && (held.size() + 1L) * PART_BYTES <= now.mostBytes();
+    Capacity now = capacity.get();
+    return now.spareBytes() >= PART_BYTES
+        && (cachedParts.size() + 1L) * PART_BYTES <= now.mostBytes();
   }
 
   private void fetch(StorageNodes nodes, Located wanted, Set<NodeId> failed) throws IOException {
@@ -163,7 +164,7 @@ public final class PartCache {
         continue;
       }
       try {
-        byte[] bytes = new byte[part.frames() * SealedChunk.SEALED_FRAME_BYTES];
+        byte[] bytes = new byte[part.frames() * EncryptedChunk.ENCRYPTED_FRAME_BYTES];
         int length =
             nodes
                 .chunks(source)
@@ -195,7 +196,7 @@ public final class PartCache {
       drop(key);
       throw e;
     }
-    held.put(key, new Held(part, bytes.length, Crc.of(bytes, 0, bytes.length)));
+    cachedParts.put(key, new CachedPart(part, bytes.length, Crc.of(bytes, 0, bytes.length)));
   }
 
   /// Deletes all parts to free space, and pauses fetching for a while.
@@ -203,8 +204,8 @@ public final class PartCache {
   /// @return whether any parts were cached
   boolean makeRoom() {
     pause();
-    boolean any = !held.isEmpty();
-    held.keySet().forEach(this::drop);
+    boolean any = !cachedParts.isEmpty();
+    cachedParts.keySet().forEach(this::drop);
     return any;
   }
 
@@ -216,7 +217,7 @@ public final class PartCache {
   /// one intact part contains all the frames.
   OptionalInt read(ChunkId chunk, int firstFrame, int frameCount, byte[] target) {
     Key key = new Key(chunk, firstFrame - firstFrame % PartCalls.FRAMES);
-    Held one = held.get(key);
+    CachedPart one = cachedParts.get(key);
     if (one == null || firstFrame + frameCount > key.firstFrame() + one.part().frames()) {
       return OptionalInt.empty();
     }
@@ -228,8 +229,9 @@ public final class PartCache {
           throw new IOException("it is damaged");
         }
       }
-      int from = (firstFrame - key.firstFrame()) * SealedChunk.SEALED_FRAME_BYTES;
-      int length = Math.min(one.lengthBytes() - from, frameCount * SealedChunk.SEALED_FRAME_BYTES);
+      int from = (firstFrame - key.firstFrame()) * EncryptedChunk.ENCRYPTED_FRAME_BYTES;
+      int length =
+          Math.min(one.lengthBytes() - from, frameCount * EncryptedChunk.ENCRYPTED_FRAME_BYTES);
       System.arraycopy(bytes, from, target, 0, length);
       return OptionalInt.of(length);
     } catch (IOException e) {
@@ -240,7 +242,7 @@ public final class PartCache {
   }
 
   private void drop(Key key) {
-    held.remove(key);
+    cachedParts.remove(key);
     try {
       Files.deleteIfExists(file(key));
     } catch (IOException e) {

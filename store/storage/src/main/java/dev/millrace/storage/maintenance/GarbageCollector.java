@@ -83,7 +83,7 @@ public final class GarbageCollector {
     do {
       List<ChunkId> page = catalog.query(new CatalogQuery.ListGarbage(after, Limits.PAGE_ENTRIES));
       after = page.size() < Limits.PAGE_ENTRIES ? Optional.empty() : Optional.of(page.getLast());
-      freed += free(ripe(page));
+      freed += free(readyToFree(page));
     } while (after.isPresent() && !Thread.currentThread().isInterrupted());
     firstSeen.endPass();
     if (freed > 0) {
@@ -92,7 +92,7 @@ public final class GarbageCollector {
     return freed;
   }
 
-  private List<ChunkId> ripe(List<ChunkId> page) {
+  private List<ChunkId> readyToFree(List<ChunkId> page) {
     long now = clock.nanoTime();
     List<ChunkId> old =
         page.stream().filter(chunk -> firstSeen.nanosSince(chunk, now) >= grace.toNanos()).toList();

@@ -13,7 +13,7 @@ import dev.millrace.net.StorageNodes;
 import dev.millrace.net.stripe.ChunkAssembly;
 import dev.millrace.volumes.ChunkRepair;
 import dev.millrace.volumes.Damage;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.VolumePart;
 import java.util.Optional;
 import java.util.function.Function;
@@ -41,7 +41,7 @@ public final class MemberRepair implements ChunkRepair {
   }
 
   @Override
-  public Optional<SealedChunk> repair(Damage damage) {
+  public Optional<EncryptedChunk> repair(Damage damage) {
     ChunkId chunk = damage.chunk();
     if (chunk == null) {
       return Optional.empty();
@@ -57,7 +57,7 @@ public final class MemberRepair implements ChunkRepair {
             .findFirst());
   }
 
-  private Optional<SealedChunk> decode(ChunkId shard, Volume row) {
+  private Optional<EncryptedChunk> decode(ChunkId shard, Volume row) {
     try {
       return ChunkAssembly.rebuild(
           shard,
@@ -69,7 +69,7 @@ public final class MemberRepair implements ChunkRepair {
     }
   }
 
-  private Optional<SealedChunk> copy(ChunkContext context, ChunkId chunk, NodeId member) {
+  private Optional<EncryptedChunk> copy(ChunkContext context, ChunkId chunk, NodeId member) {
     try {
       return nodes.chunks(member).readWhole(context, chunk);
     } catch (MillraceException e) {

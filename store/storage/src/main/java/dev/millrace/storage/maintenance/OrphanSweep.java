@@ -9,7 +9,7 @@ import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
-import dev.millrace.net.LongSteps;
+import dev.millrace.net.LongStepProtection;
 import dev.millrace.net.duty.DutyRun;
 import dev.millrace.volumes.ChunkStore;
 import dev.millrace.volumes.VolumeUsage;
@@ -168,7 +168,7 @@ public final class OrphanSweep {
                     && orphaned(Duration.ofNanos(firstSeen.nanosSince(chunk, now)), oldest, age)
                     && abandoned.nanosSince(chunk, now) >= settleNanos)
             .toList();
-    if (orphans.isEmpty() || LongSteps.areRunning(catalog, clock)) {
+    if (orphans.isEmpty() || LongStepProtection.areRunning(catalog, clock)) {
       return 0;
     }
     Set<ChunkId> condemned = catalog.execute(new CatalogCommand.CondemnChunks(orphans));

@@ -25,7 +25,7 @@ import dev.millrace.testkit.MemoryNodes;
 import dev.millrace.testkit.SampleChunks;
 import dev.millrace.testkit.SettableClock;
 import dev.millrace.testkit.TestValues;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -59,7 +59,7 @@ final class GarbageCollectorTest {
     List<Extent> extents = new ArrayList<>();
     for (int i = 0; i < chunks; i++) {
       ChunkId id = new ChunkId(volume.id().value(), i);
-      SealedChunk chunk = new SealedChunk(id, 1, Bytes.EMPTY, new byte[17], 17);
+      EncryptedChunk chunk = new EncryptedChunk(id, 1, Bytes.EMPTY, new byte[17], 17);
       nodes.node(1).put(SampleChunks.context(1), chunk);
       nodes.node(2).put(SampleChunks.context(1), chunk);
       extents.add(new Extent(id, 1));

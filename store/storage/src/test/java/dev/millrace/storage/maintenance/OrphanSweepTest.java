@@ -16,8 +16,8 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Stored;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.VolumeId;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.storage.DiskSite;
@@ -42,7 +42,7 @@ final class OrphanSweepTest {
 
   private static ContentWriter writer(DiskSite site) {
     return site.content.write(
-        new WriteOrder(
+        new VersionWriteSpec(
             BUCKET,
             KEY,
             new VersionId(new Id128(0, 1)),

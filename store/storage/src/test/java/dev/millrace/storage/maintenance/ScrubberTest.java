@@ -26,7 +26,7 @@ import dev.millrace.volumes.ScrubReport;
 import dev.millrace.volumes.StoreOptions;
 import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
-import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.VolumeEpoch;
 import java.io.ByteArrayInputStream;
@@ -63,15 +63,15 @@ final class ScrubberTest {
 
   /// Flips a bit in the middle of the chunk's sealed bytes, in the file that holds them.
   private void damage(DiskSite site, ChunkId chunk) throws IOException {
-    byte[] sealed = new byte[4 * SealedChunk.SEALED_FRAME_BYTES];
-    site.disks.read(chunk, 0, 4, sealed);
+    byte[] encrypted = new byte[4 * EncryptedChunk.ENCRYPTED_FRAME_BYTES];
+    site.disks.read(chunk, 0, 4, encrypted);
     try (Stream<Path> files = Files.walk(folder.resolve("disk"))) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         try (RandomAccessFile data = new RandomAccessFile(file.toFile(), "rw")) {
           byte[] all = new byte[(int) Math.min(data.length(), 4 << 20)];
           data.readFully(all);
           for (int at = 0; at + 64 <= all.length; at++) {
-            if (java.util.Arrays.equals(all, at, at + 64, sealed, 1000, 1064)) {
+            if (java.util.Arrays.equals(all, at, at + 64, encrypted, 1000, 1064)) {
               data.seek(at);
               data.write(all[at] ^ 1);
               return;

@@ -177,7 +177,7 @@ final class ClusterFaultsTest {
   private void awaitFollower(NodeId id) throws Exception {
     cluster.await(
         "a follower",
-        status -> status.seat(id).filter(seat -> seat.answers() && !seat.leads()).isPresent());
+        status -> status.seat(id).filter(voter -> voter.answers() && !voter.leads()).isPresent());
   }
 
   @Test
@@ -321,7 +321,7 @@ final class ClusterFaultsTest {
   }
 
   private static long incarnation(ClusterStatus status, NodeId node) {
-    return status.seat(node).map(seat -> seat.master().id().incarnation()).orElse(0L);
+    return status.seat(node).map(voter -> voter.master().id().incarnation()).orElse(0L);
   }
 
   @Test

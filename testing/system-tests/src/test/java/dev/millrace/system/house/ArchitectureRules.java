@@ -29,8 +29,8 @@ record ArchitectureRules(String root) {
     return classes().should(new KeepToTheTable());
   }
 
-  /// A class uses no module of a higher [Floor], whatever the table allows.
-  ArchRule modulesKeepToTheirFloors(Repository repository) {
+  /// A class uses no module of a higher [Layer], whatever the table allows.
+  ArchRule modulesKeepToTheirLayers(Repository repository) {
     return classes().should(new KeepToTheirFloors(repository));
   }
 
@@ -129,22 +129,22 @@ record ArchitectureRules(String root) {
 
   private final class KeepToTheirFloors extends ArchCondition<JavaClass> {
     private final Repository repository;
-    private final Map<String, Optional<Floor>> floors = new HashMap<>();
+    private final Map<String, Optional<Layer>> layers = new HashMap<>();
 
     KeepToTheirFloors(Repository repository) {
-      super("use only their own floor and lower ones");
+      super("use only their own layer and lower ones");
       this.repository = repository;
     }
 
     @Override
     public void check(JavaClass type, ConditionEvents events) {
-      Optional<Floor> own = floor(type);
+      Optional<Layer> own = layer(type);
       if (own.isEmpty()) {
-        events.add(SimpleConditionEvent.violated(type, type.getName() + " lies on no floor"));
+        events.add(SimpleConditionEvent.violated(type, type.getName() + " lies in no layer"));
         return;
       }
       for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
-        Optional<Floor> higher = floor(dependency.getTargetClass()).filter(own.get()::isBelow);
+        Optional<Layer> higher = layer(dependency.getTargetClass()).filter(own.get()::isBelow);
         if (higher.isPresent()) {
           String message =
               "%s/ may not use %s/: %s"
@@ -155,9 +155,9 @@ record ArchitectureRules(String root) {
       }
     }
 
-    private Optional<Floor> floor(JavaClass type) {
+    private Optional<Layer> layer(JavaClass type) {
       return Optional.ofNullable(module(type))
-          .flatMap(name -> floors.computeIfAbsent(name, _ -> Floor.of(name, repository)));
+          .flatMap(name -> layers.computeIfAbsent(name, _ -> Layer.of(name, repository)));
     }
   }
 

@@ -40,35 +40,35 @@ final class ArchitectureRulesTest {
     assertBreaks(RULES.modulesKeepToTheTable(), "base may not use wire", 1);
   }
 
-  /// The samples `base` and `wire` use each other, so the one on the lower floor is found.
+  /// The samples `base` and `wire` use each other, so the one in the lower layer is found.
   @ParameterizedTest
   @CsvSource({"core,store", "store,jobs", "jobs,services", "core,frontends", "process,testing"})
-  void aModuleThatUsesAHigherFloorIsFound(String lower, String higher, @TempDir Path root)
+  void aModuleThatUsesAHigherLayerIsFound(String lower, String higher, @TempDir Path root)
       throws IOException {
-    ArchRule rule = floors(root, lower + "/wire", higher + "/base", "core/stray");
+    ArchRule rule = layers(root, lower + "/wire", higher + "/base", "core/stray");
     assertBreaks(rule, lower + "/ may not use " + higher + "/", 1);
     assertThat(rule.evaluate(SAMPLES).getFailureReport().getDetails())
         .allMatch(detail -> detail.startsWith(lower + "/"));
   }
 
   @Test
-  void modulesOfOneFloorMayUseEachOther(@TempDir Path root) throws IOException {
-    floors(root, "jobs/base", "jobs/wire", "core/stray").check(SAMPLES);
+  void modulesOfOneLayerMayUseEachOther(@TempDir Path root) throws IOException {
+    layers(root, "jobs/base", "jobs/wire", "core/stray").check(SAMPLES);
   }
 
   @Test
-  void aModuleOnNoFloorIsFound(@TempDir Path root) throws IOException {
-    assertBreaks(floors(root, "core/base", "core/wire", "stray"), "Stray lies on no floor", 1);
+  void aModuleInNoLayerIsFound(@TempDir Path root) throws IOException {
+    assertBreaks(layers(root, "core/base", "core/wire", "stray"), "Stray lies in no layer", 1);
   }
 
   @Test
-  void theModulesAtTheRootAreTheLowestFloorAndTheHighestOfTheProgram() {
+  void theModulesAtTheRootAreTheLowestLayerAndTheHighestOfTheProgram() {
     Repository here = Repository.here();
     assertThat(
             Stream.of(
                     "plugin", "base", "catalog", "worker", "backup", "cli", "home", "node", "bench")
-                .map(module -> Floor.of(module, here).orElseThrow()))
-        .containsExactly(Floor.values());
+                .map(module -> Layer.of(module, here).orElseThrow()))
+        .containsExactly(Layer.values());
   }
 
   @Test
@@ -100,12 +100,12 @@ final class ArchitectureRulesTest {
         .hasSize(1);
   }
 
-  /// The rule of floors for a repository with modules in these folders.
-  private static ArchRule floors(Path root, String... folders) throws IOException {
+  /// The rule of layers for a repository with modules in these folders.
+  private static ArchRule layers(Path root, String... folders) throws IOException {
     for (String folder : folders) {
       Files.createFile(Files.createDirectories(root.resolve(folder)).resolve("pom.xml"));
     }
-    return RULES.modulesKeepToTheirFloors(new Repository(root));
+    return RULES.modulesKeepToTheirLayers(new Repository(root));
   }
 
   private static void assertBreaks(ArchRule rule, String text, int atLeast) {

@@ -41,8 +41,8 @@ final class ArchitectureTest {
   }
 
   @Test
-  void modulesUseNoHigherFloor() {
-    RULES.modulesKeepToTheirFloors(Repository.here()).check(classes);
+  void modulesUseNoHigherLayer() {
+    RULES.modulesKeepToTheirLayers(Repository.here()).check(classes);
   }
 
   /// `bench` is not among these classes; the node finds `instructions` at run time
@@ -86,16 +86,16 @@ final class ArchitectureTest {
     RULES.onlyOneMakes("storage.maintenance.SoleWriter", "node.EmbeddedNode").check(classes);
   }
 
-  /// What a door doesn't know it can't tell. Only plans name chunks: that is their purpose.
+  /// What a frontend doesn't know it can't tell. Only plans name chunks: that is their purpose.
   @Test
-  void doorsKnowNoKeysAndNoPlacesOfBytes() {
-    for (String door :
+  void frontendsKnowNoKeysAndNoPlacesOfBytes() {
+    for (String frontend :
         List.of("client", "gateway", "s3client", "s3", "imports", "console", "cli")) {
       for (String type : List.of("WrappedKey", "Content", "Stored", "Job")) {
-        RULES.doesNotKnow(door, "model." + type).check(classes);
+        RULES.doesNotKnow(frontend, "model." + type).check(classes);
       }
       RULES
-          .doesNotKnow(door, "model.ChunkId", "Plans", "PlanJson", "RemotePlans", "PlanRoutes")
+          .doesNotKnow(frontend, "model.ChunkId", "Plans", "PlanJson", "RemotePlans", "PlanRoutes")
           .check(classes);
     }
   }

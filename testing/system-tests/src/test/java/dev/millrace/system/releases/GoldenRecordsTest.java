@@ -60,7 +60,7 @@ final class GoldenRecordsTest {
           "FeedEntry",
           "FeedOrigin",
           // MoveTest pins it.
-          "FormerName",
+          "MoveRecord",
           // It copies those of SourceRecords out of a backup.
           "JobRestore",
           // Their values are not JSON. ErasedListTest pins them.
@@ -73,7 +73,7 @@ final class GoldenRecordsTest {
           // Its values are protobuf messages. UsageCounterTest has their bytes.
           "QuotaRecords",
           // Its value is lines of text, without names of fields.
-          "AlertDuty");
+          "AlertNotifier");
 
   private static final List<String> GRANT_ACCESS =
       List.of(

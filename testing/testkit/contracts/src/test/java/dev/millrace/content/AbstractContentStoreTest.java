@@ -16,8 +16,8 @@ import dev.millrace.model.Extent;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Stored;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.WrappedKey;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.testkit.Seeds;
 import dev.millrace.testkit.TestValues;
 import java.io.ByteArrayOutputStream;
@@ -60,8 +60,8 @@ abstract class AbstractContentStoreTest {
     store = open();
   }
 
-  private static WriteOrder order(WrappedKey key, int piece, boolean allowInline) {
-    return new WriteOrder(
+  private static VersionWriteSpec order(WrappedKey key, int piece, boolean allowInline) {
+    return new VersionWriteSpec(
         BUCKET,
         new ObjectKey("key"),
         new VersionId(new Id128(1, 2)),
@@ -73,8 +73,8 @@ abstract class AbstractContentStoreTest {
   }
 
   /// Writes the bytes in parts of random sizes.
-  private Written write(WriteOrder order, byte[] bytes, RandomGenerator random) {
-    ContentWriter writer = store.write(order);
+  private Written write(VersionWriteSpec writeSpec, byte[] bytes, RandomGenerator random) {
+    ContentWriter writer = store.write(writeSpec);
     for (int at = 0; at < bytes.length; ) {
       int part = Math.min(bytes.length - at, 1 + random.nextInt(random.nextInt(1, 3_000_000)));
       writer.write(bytes, at, part);
@@ -188,10 +188,10 @@ abstract class AbstractContentStoreTest {
 
   @Test
   void aDigestIsMadeOnlyWhenItIsAskedFor() {
-    WriteOrder asked = order(store.newDataKey(), 0, true);
+    VersionWriteSpec asked = order(store.newDataKey(), 0, true);
     ContentWriter writer =
         store.write(
-            new WriteOrder(
+            new VersionWriteSpec(
                 asked.bucket(),
                 asked.key(),
                 asked.version(),

@@ -268,7 +268,7 @@ abstract class AbstractSandboxTest {
                 "for i in 1 2 3; do setsid sh -c 'sleep 1000 & sleep 1000' & done; echo on;"
                     + " read -r line; exit 5"))) {
       assertThat(running.stdout().read()).isEqualTo('o');
-      Set<ProcessHandle> processes = ((Attempt) running).processes();
+      Set<ProcessHandle> processes = ((SupervisedProcess) running).processes();
       assertThat(processes).hasSizeGreaterThan(3);
       running.stdin().write('\n');
       running.stdin().close();
@@ -283,7 +283,7 @@ abstract class AbstractSandboxTest {
         sandbox.start(
             script("trap '' TERM; setsid sh -c 'trap \"\" TERM; echo on; sleep 1000' & wait"))) {
       assertThat(running.stdout().read()).isEqualTo('o');
-      Set<ProcessHandle> processes = ((Attempt) running).processes();
+      Set<ProcessHandle> processes = ((SupervisedProcess) running).processes();
       running.kill();
       running.kill();
       assertThat(running.await()).isEqualTo(new SandboxEnd.Signalled(9));

@@ -5,29 +5,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/// What [ControlGroups] promise in addition when they contain, count and freeze processes.
-abstract class AbstractWorkingGroupsTest extends AbstractControlGroupsTest {
+/// What [CgroupFactory] promise in addition when they contain, count and freeze processes.
+abstract class AbstractWorkingGroupsTest extends AbstractCgroupFactoryTest {
   /// Starts a shell that is in the group and runs the script.
-  abstract Process start(ControlGroup group, String script) throws IOException;
+  abstract Process start(Cgroup cgroup, String script) throws IOException;
 
   /// Gives the busy processes of the group some time to compute.
-  abstract void letCompute(ControlGroup group) throws IOException;
+  abstract void letCompute(Cgroup cgroup) throws IOException;
 
   /// Starts a script in the group, and waits for its first output.
-  final Process join(ControlGroup group, String script) throws IOException {
-    Process process = start(group, script);
+  final Process join(Cgroup cgroup, String script) throws IOException {
+    Process process = start(cgroup, script);
     assertThat(process.getInputStream().read()).isPositive();
     return process;
   }
 
   /// Kills all processes in the group, repeatedly, like an attempt: a new process can start in the
   /// meantime.
-  static void end(ControlGroup group) {
-    while (!group.empty()) {
-      group.killAll();
+  static void end(Cgroup cgroup) {
+    while (!cgroup.empty()) {
+      cgroup.killAll();
       Thread.onSpinWait();
     }
-    while (!group.remove()) {
+    while (!cgroup.remove()) {
       Thread.onSpinWait();
     }
   }
@@ -35,22 +35,22 @@ abstract class AbstractWorkingGroupsTest extends AbstractControlGroupsTest {
   @Test
   void aGroupStaysUntilItsProcessesAreKilledAndItsAccountGoesWithIt() throws IOException {
     for (int i = 0; i < 2; i++) {
-      ControlGroup group = groups.make("a1");
-      Process process = join(group, "echo on; while :; do :; done");
-      letCompute(group);
-      assertThat(group.empty()).isFalse();
-      assertThat(group.remove()).as("with a process in it").isFalse();
-      assertThat(group.cpuNanos()).isPositive();
-      end(group);
+      Cgroup cgroup = cgroupFactory.make("a1");
+      Process process = join(cgroup, "echo on; while :; do :; done");
+      letCompute(cgroup);
+      assertThat(cgroup.empty()).isFalse();
+      assertThat(cgroup.remove()).as("with a process in it").isFalse();
+      assertThat(cgroup.cpuNanos()).isPositive();
+      end(cgroup);
       assertThat(process.onExit().join().exitValue()).isEqualTo(128 + 9);
-      assertThat(group.cpuNanos()).as("when it is gone").isZero();
+      assertThat(cgroup.cpuNanos()).as("when it is gone").isZero();
     }
   }
 
   @Test
   void anotherGroupIsLeftAlone() throws IOException {
-    ControlGroup one = groups.make("a1");
-    ControlGroup other = groups.make("a2");
+    Cgroup one = cgroupFactory.make("a1");
+    Cgroup other = cgroupFactory.make("a2");
     Process first = join(one, "echo on; exec sleep 1000");
     Process second = join(other, "echo on; read -r line; exit 3");
     end(one);
@@ -63,29 +63,29 @@ abstract class AbstractWorkingGroupsTest extends AbstractControlGroupsTest {
 
   @Test
   void aFrozenGroupStandsStillAndGoesOn() throws IOException {
-    assertThat(groups.controllers()).contains(Controller.FREEZER, Controller.CPUACCT);
-    ControlGroup group = groups.make("a1");
-    Process process = join(group, "echo on; while :; do :; done");
-    letCompute(group);
-    group.freeze(true);
-    long used = group.cpuNanos();
+    assertThat(cgroupFactory.controllers()).contains(Controller.FREEZER, Controller.CPUACCT);
+    Cgroup cgroup = cgroupFactory.make("a1");
+    Process process = join(cgroup, "echo on; while :; do :; done");
+    letCompute(cgroup);
+    cgroup.freeze(true);
+    long used = cgroup.cpuNanos();
     assertThat(used).isPositive();
-    letCompute(group);
-    assertThat(group.cpuNanos()).isEqualTo(used);
-    group.freeze(false);
-    while (group.cpuNanos() == used) {
-      letCompute(group);
+    letCompute(cgroup);
+    assertThat(cgroup.cpuNanos()).isEqualTo(used);
+    cgroup.freeze(false);
+    while (cgroup.cpuNanos() == used) {
+      letCompute(cgroup);
     }
-    end(group);
+    end(cgroup);
     process.onExit().join();
   }
 
   @Test
   void closingEndsWhatIsLeftAlsoWhenItIsFrozen() throws IOException {
-    ControlGroup group = groups.make("a1");
-    Process process = join(group, "echo on; exec sleep 1000");
-    group.freeze(true);
-    groups.close();
+    Cgroup cgroup = cgroupFactory.make("a1");
+    Process process = join(cgroup, "echo on; exec sleep 1000");
+    cgroup.freeze(true);
+    cgroupFactory.close();
     assertThat(process.onExit().join().exitValue()).isEqualTo(128 + 9);
   }
 }

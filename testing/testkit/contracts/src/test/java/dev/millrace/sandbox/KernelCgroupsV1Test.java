@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 @Tag("needs:cgroup1")
 final class KernelCgroupsV1Test extends AbstractKernelGroupsTest {
   @Override
-  ControlGroups open(GroupMounts mounts, String name) {
+  CgroupFactory open(CgroupMounts mounts, String name) {
     return CgroupsV1.open(mounts.v1(), name);
   }
 
@@ -21,17 +21,17 @@ final class KernelCgroupsV1Test extends AbstractKernelGroupsTest {
     String name = "millrace-quota-" + ProcessHandle.current().pid();
     MachineFacts facts = new SystemFacts();
     try (CgroupsV1 groups =
-        CgroupsV1.open(GroupMounts.parse(facts.mounts(), facts.groups()).v1(), name)) {
+        CgroupsV1.open(CgroupMounts.parse(facts.mounts(), facts.groups()).v1(), name)) {
       Path node =
           groups.folders().stream()
               .filter(it -> Files.exists(it.resolve("cpu.cfs_quota_us")))
               .findFirst()
               .orElseThrow();
       Files.writeString(node.resolve("cpu.cfs_quota_us"), "50000");
-      ControlGroup group = groups.make("a");
-      group.limit(Sandboxes.LIMITS);
+      Cgroup cgroup = groups.make("a");
+      cgroup.limit(Sandboxes.LIMITS);
       assertThat(node.resolve("a/cpu.cfs_quota_us")).hasContent("-1");
-      group.limit(new SandboxLimits(1 << 30, 8, 0.25, 1 << 20, 1000));
+      cgroup.limit(new SandboxLimits(1 << 30, 8, 0.25, 1 << 20, 1000));
       assertThat(node.resolve("a/cpu.cfs_quota_us")).hasContent("25000");
     }
   }

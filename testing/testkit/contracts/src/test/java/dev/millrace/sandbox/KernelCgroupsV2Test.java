@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("needs:cgroup2")
 final class KernelCgroupsV2Test extends AbstractKernelGroupsTest {
   @Override
-  ControlGroups open(GroupMounts mounts, String name) throws IOException {
+  CgroupFactory open(CgroupMounts mounts, String name) throws IOException {
     return CgroupsV2.open(mounts.v2().orElseThrow().mount(), name, ProcessHandle.current().pid());
   }
 }

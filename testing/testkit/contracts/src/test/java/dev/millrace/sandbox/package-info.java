@@ -1,4 +1,4 @@
-/// The contracts of `Sandbox` and `ControlGroups`, run as root over every implementation.
+/// The contracts of `Sandbox` and `CgroupFactory`, run as root over every implementation.
 @NullMarked
 package dev.millrace.sandbox;
 

@@ -1,0 +1,228 @@
+package dev.millrace.client.remote;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.FileBody;
+import dev.millrace.client.Files.PutRequest;
+import dev.millrace.client.S3Attributes;
+import dev.millrace.client.SparseFiles;
+import dev.millrace.client.api.ApiNames;
+import dev.millrace.client.api.JsonObject;
+import dev.millrace.client.api.ObjectHeaders;
+import dev.millrace.client.api.SharedFile;
+import dev.millrace.client.api.TransferLine;
+import dev.millrace.client.api.VersionJson;
+import dev.millrace.http.client.Call;
+import dev.millrace.http.client.HttpConnection;
+import dev.millrace.http.client.Target;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.catalog.Precondition;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.Optional;
+
+/// Performs one upload, in one of three ways.
+///
+/// A body that fits in the first block is sent whole, with its length. A longer body is sent with
+/// chunked encoding after the node responds with `100 Continue`. Its expected length goes in a
+/// separate header, so the node checks the length just as it does for an in-process caller, and a
+/// source that fails breaks the connection before the body ends. A large local file is passed to a
+/// node on the same machine by its path alone.
+final class RemotePut {
+  private static final int BLOCK_BYTES = (int) (256 * ByteUnits.KIB);
+
+  /// The number of bytes that are sent between two checks whether the node has refused the upload.
+  private static final long LOOK_BYTES = 4 * ByteUnits.MIB;
+
+  /// The smallest file that is passed to a node of this machine by its name.
+  static final long SHARED_BYTES = ByteUnits.MIB;
+
+  private final PutRequest request;
+  private final InputStream body;
+  private final byte[] block = new byte[BLOCK_BYTES];
+
+  /// The length of the body's first block, or negative until it has been read.
+  private int first = -1;
+
+  /// Whether the first block was overwritten by later ones.
+  private boolean advanced;
+
+  RemotePut(PutRequest request, InputStream body) {
+    this.request = request;
+    this.body = body;
+  }
+
+  /// Prepares for another [#run] after a failure.
+  ///
+  /// @return false if part of the body has been consumed and can't be read again
+  boolean rewind() {
+    if (advanced && body instanceof FileBody file && file.rewind()) {
+      advanced = false;
+      first = -1;
+    }
+    return !advanced;
+  }
+
+  ObjectInfo run(ApiClient api) {
+    if (!rewind()) {
+      throw unreadable(
+          new IOException("a gateway failed, and the input can't be read again to retry"));
+    }
+    Target target =
+        RemoteFiles.object("objects", ObjectRef.current(request.bucket(), request.key()));
+    Call call = call(request, target).with("Content-Type", "application/octet-stream");
+    Call asked = with(call, request.file());
+    if (body instanceof FileBody file && request.expectedBytes().orElse(0L) >= SHARED_BYTES) {
+      Optional<ApiClient.Reply> shared =
+          SharedFile.at(file.path())
+              .flatMap(named -> api.share(asked.with(ApiNames.SHARED_FILE, named.field())));
+      if (shared.isPresent()) {
+        return follow(api, file, shared.get());
+      }
+    }
+    if (first < 0) {
+      first = fill();
+    }
+    call = with(call, found());
+    if (first < block.length) {
+      JsonObject response = api.json(call, block, first);
+      request.progress().accept(first);
+      return VersionJson.object(response);
+    }
+    return VersionJson.object(api.upload(call, this::sendAll, ApiClient::readJson));
+  }
+
+  /// Returns the file's attributes, including whether it has holes, which the node can't tell from
+  /// the content. A long file is always checked, because most of it hasn't been read yet. A short
+  /// file is checked only if it contains a block of zeros.
+  private FileAttributes found() {
+    FileAttributes file = request.file();
+    if (!(body instanceof FileBody local) || file.equals(FileAttributes.NONE)) {
+      return file;
+    }
+    boolean likely = first == block.length || SparseFiles.anyZeroBlock(block, 0, first);
+    return file.withSparse(likely && SparseFiles.hasHoles(local.path()));
+  }
+
+  static Call with(Call call, FileAttributes file) {
+    return file.equals(FileAttributes.NONE)
+        ? call
+        : call.with(ApiNames.FILE_ATTRIBUTES, ObjectHeaders.file(file));
+  }
+
+  /// Follows the node's progress as it reads a shared file. The node stores the content only after
+  /// this client ends the request body, which confirms that the intended file was read.
+  private ObjectInfo follow(ApiClient api, FileBody file, ApiClient.Reply shared) {
+    try (ApiClient.Reply reply = shared) {
+      TransferLines lines = new TransferLines(reply.response().body());
+      while (true) {
+        switch (lines.next()) {
+          case TransferLine.Moved moved -> {
+            check(file::readElsewhere);
+            request.progress().accept(moved.bytes());
+          }
+          case TransferLine.Read read -> {
+            check(() -> file.endedElsewhere(read.bytes()));
+            request.progress().accept(read.bytes());
+            reply.endBody();
+          }
+          case TransferLine.Done done -> {
+            lines.end();
+            return done.version();
+          }
+          case TransferLine.Unwritable _ -> throw new IOException("it wrote where it should read");
+          case TransferLine.Failed failed -> throw failed.why();
+        }
+      }
+    } catch (IOException e) {
+      throw api.broken(e);
+    }
+  }
+
+  /// A call that reports progress to a [FileBody].
+  @FunctionalInterface
+  private interface BodyCallback {
+    void tell() throws IOException;
+  }
+
+  private void check(BodyCallback callback) {
+    try {
+      callback.tell();
+    } catch (IOException e) {
+      throw unreadable(e);
+    }
+  }
+
+  /// Builds the method and headers of a put, without the file attributes.
+  static Call call(PutRequest request, Target target) {
+    Call call = Call.of("PUT", target);
+    if (request.requireFull()) {
+      call = call.with(ApiNames.REQUIRE_FULL, "true");
+    }
+    if (!request.s3().equals(S3Attributes.NONE)) {
+      call = call.with(ApiNames.S3_ATTRIBUTES, ObjectHeaders.s3(request.s3()));
+    }
+    if (!request.metadata().isEmpty()) {
+      call = call.with(ApiNames.METADATA, ObjectHeaders.metadata(request.metadata()));
+    }
+    call =
+        switch (request.precondition()) {
+          case Precondition.None _ -> call;
+          case Precondition.Absent _ -> call.with("If-None-Match", "*");
+          case Precondition.Matches matches -> call.with("If-Match", '"' + matches.etag() + '"');
+        };
+    if (request.version().isPresent()) {
+      call = call.with(ApiNames.VERSION, request.version().get().toString());
+    }
+    Optional<Long> expected = request.expectedBytes();
+    if (expected.isPresent()) {
+      call = call.with(ApiNames.EXPECTED_BYTES, expected.get().toString());
+    }
+    if (request.expectedMd5().isPresent()) {
+      byte[] md5 = request.expectedMd5().get().toArray();
+      call = call.with("Content-MD5", Base64.getEncoder().encodeToString(md5));
+    }
+    return call;
+  }
+
+  private boolean sendAll(HttpConnection connection) throws IOException {
+    long sent = 0;
+    long looked = 0;
+    for (int count = first; count > 0; count = fill()) {
+      if (sent - looked >= LOOK_BYTES) {
+        looked = sent;
+        if (connection.isResponsePending()) {
+          return false;
+        }
+      }
+      connection.sendChunk(ByteBuffer.wrap(block, 0, count));
+      advanced = true;
+      sent += count;
+      request.progress().accept(sent);
+    }
+    connection.endChunks();
+    return true;
+  }
+
+  /// Fills the block, or as much of it as the body has left.
+  private int fill() {
+    try {
+      return body.readNBytes(block, 0, block.length);
+    } catch (IOException e) {
+      throw unreadable(e);
+    }
+  }
+
+  private MillraceException unreadable(IOException e) {
+    return new MillraceException(
+        ErrorCode.IO_ERROR,
+        "body of %s/%s: cannot be read: %s: nothing was stored"
+            .formatted(request.bucket(), request.key(), e.getMessage()),
+        e);
+  }
+}

@@ -1,0 +1,130 @@
+package dev.millrace.model;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.SpellingSuggestion;
+import dev.millrace.base.Text;
+import java.util.Collection;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Creates the exceptions for missing buckets, objects, versions, jobs and programs, so that they
+/// are worded the same everywhere: `what: no such …: what to do`.
+public final class NotFoundErrors {
+  private static final String NO_BUCKET = "no such bucket";
+  private static final String SUGGESTION = "did you mean ";
+  private static final String LIST_OR_MAKE = "'millrace ls' lists them, ";
+
+  private NotFoundErrors() {}
+
+  /// Returns NO_SUCH_BUCKET.
+  ///
+  /// @param others existing buckets; the message suggests one with a similar name
+  public static MillraceException bucket(BucketName name, Collection<String> others) {
+    return bucket(
+        name,
+        SpellingSuggestion.of(name.value(), others)
+            .map(near -> SUGGESTION + "'" + near + "'?")
+            .orElse(LIST_OR_MAKE + "'millrace mb " + name + "' makes it"));
+  }
+
+  /// Returns NO_SUCH_BUCKET with the caller's own remedy.
+  public static MillraceException bucket(BucketName name, String remedy) {
+    return MillraceException.of(
+        ErrorCode.NO_SUCH_BUCKET, "bucket '" + name + "': " + NO_BUCKET, remedy);
+  }
+
+  /// Replaces the suggested remedy in every "no such bucket" message within a text. This is for
+  /// errors that exist only as text, because another process sent them or they are stored with a
+  /// job. The text may be truncated in the middle of a suggested name.
+  public static String withBucketRemedy(String text, String remedy) {
+    String start = NO_BUCKET + ": ";
+    if (!text.contains(start)) {
+      return text;
+    }
+    String suggestion = Pattern.quote(start + SUGGESTION) + "'[^']*('\\??)?";
+    String advice = Pattern.quote(start + LIST_OR_MAKE) + "'[^']*' makes it";
+    return text.replaceAll(suggestion + "|" + advice, Matcher.quoteReplacement(start + remedy));
+  }
+
+  /// Returns NO_SUCH_KEY for a key that has no version.
+  public static MillraceException object(BucketName bucket, String key) {
+    // Lookups of missing keys are common, and concatenation is faster than a formatter.
+    return new MillraceException(
+        ErrorCode.NO_SUCH_KEY,
+        bucket
+            + "/"
+            + Text.printable(key)
+            + ": no such object: run 'millrace ls "
+            + bucket
+            + "' to list the bucket");
+  }
+
+  /// Returns the exception for a reference that resolves to a delete marker: NO_SUCH_VERSION if
+  /// `ref` specifies a version, and otherwise NO_SUCH_KEY.
+  public static MillraceException deleted(ObjectRef ref, VersionId marker) {
+    return new MillraceException(
+        ref.version().isPresent() ? ErrorCode.NO_SUCH_VERSION : ErrorCode.NO_SUCH_KEY,
+        "%s: it was deleted (marker %s): run 'millrace versions %s' to list earlier versions, and 'millrace restore' to recover one"
+            .formatted(
+                Text.printable(ref.toString()),
+                marker,
+                Text.printable(ObjectRef.current(ref.bucket(), ref.key()).toString())));
+  }
+
+  /// Returns INPUT_CHANGED: the version that the caller has seen is not the current one any more.
+  public static MillraceException changed(BucketName bucket, ObjectKey key) {
+    return new MillraceException(
+        ErrorCode.INPUT_CHANGED,
+        "%s: another version was stored in the meantime and has been kept: review it, then try again"
+            .formatted(Text.printable(bucket + "/" + key)));
+  }
+
+  /// Returns NO_SUCH_VERSION.
+  public static MillraceException version(ObjectRef ref) {
+    return new MillraceException(
+        ErrorCode.NO_SUCH_VERSION,
+        Text.printable(ref.toString())
+            + ": no such version: run 'millrace versions "
+            + Text.printable(ObjectRef.current(ref.bucket(), ref.key()).toString())
+            + "' to list them");
+  }
+
+  /// Returns NO_SUCH_KEY: no object of `bucket` is under the prefix that the user wrote as `name`.
+  public static MillraceException prefix(String name, BucketName bucket) {
+    return new MillraceException(
+        ErrorCode.NO_SUCH_KEY,
+        "%s: no such objects, nothing has this prefix: run 'millrace ls %s' to list the bucket"
+            .formatted(Text.printable(name), bucket));
+  }
+
+  /// Returns NO_SUCH_KEY: no object of `bucket` matches the wildcards or the filter.
+  public static MillraceException selected(String name, BucketName bucket) {
+    return new MillraceException(
+        ErrorCode.NO_SUCH_KEY,
+        "%s: no such objects, nothing matches this pattern: run 'millrace ls %s' to list the bucket"
+            .formatted(Text.printable(name), bucket));
+  }
+
+  /// Returns NO_SUCH_JOB.
+  public static MillraceException job(JobId id) {
+    return new MillraceException(
+        ErrorCode.NO_SUCH_JOB, "job " + id + ": no such job: run 'millrace jobs' to list them");
+  }
+
+  /// Returns NO_SUCH_PROGRAM, and suggests the nearest of the other names.
+  ///
+  /// @param why a further reason; may be empty
+  /// @param others existing programs; the message suggests one with a similar name
+  public static MillraceException program(String name, String why, Collection<String> others) {
+    String remedy =
+        SpellingSuggestion.of(name, others)
+            .map(near -> "did you mean '" + near + "'?")
+            .orElse(
+                "choose one of %s; to run any other command, use --exec CMD"
+                    .formatted(String.join(", ", others)));
+    return new MillraceException(
+        ErrorCode.NO_SUCH_PROGRAM,
+        "program '" + Text.printable(name) + "': no such program" + why + ": " + remedy);
+  }
+}

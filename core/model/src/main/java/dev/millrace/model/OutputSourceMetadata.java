@@ -1,0 +1,43 @@
+package dev.millrace.model;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Metadata on an output file of an `--each` job that identifies the input it came from. Because
+/// the mark is stored in the file's metadata, it survives a copy or a rename. See decision 51.
+///
+/// @param input the index of the main input among the inputs of the job that computed the file
+/// @param files how many files that input produced
+public record OutputSourceMetadata(int input, int files) {
+  private static final String NAME = "millrace-each";
+  private static final Pattern VALUE = Pattern.compile("input=(\\d{1,9}),files=(\\d{1,9})");
+
+  /// Reads the mark from a file's metadata. Files of other jobs, and the outputs of release 0.2,
+  /// have none.
+  public static Optional<OutputSourceMetadata> in(Map<String, String> metadata) {
+    return Optional.ofNullable(metadata.get(NAME))
+        .map(VALUE::matcher)
+        .filter(Matcher::matches)
+        .map(it ->
+            new OutputSourceMetadata(Integer.parseInt(it.group(1)), Integer.parseInt(it.group(2))));
+  }
+
+  /// Returns the metadata for a copy of a file. A job's output keeps its mark, regardless of the
+  /// metadata that the caller requested.
+  public static Map<String, String> ofCopy(Stored source, Map<String, String> wanted) {
+    Map<String, String> metadata = new HashMap<>(wanted);
+    if (source.producer().isPresent()) {
+      metadata.compute(NAME, (_, _) -> source.metadata().get(NAME));
+    }
+    return metadata;
+  }
+
+  /// Returns the file with this mark as its metadata.
+  public Stored applyTo(Stored file) {
+    Map<String, String> metadata = Map.of(NAME, "input=" + input + ",files=" + files);
+    return file.withMetadata(metadata).with(FileAttributes.NONE).with(ObjectDetails.NONE);
+  }
+}

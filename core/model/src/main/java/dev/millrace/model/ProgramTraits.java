@@ -1,0 +1,27 @@
+package dev.millrace.model;
+
+import dev.millrace.base.Check;
+import dev.millrace.plugin.Split;
+import java.util.List;
+
+/// The properties of a program and its arguments that the balancer needs to plan a job without
+/// having the program's code. See decision 37.
+///
+/// @param digest the digest of the program, without its arguments
+/// @param mostInputs the maximum number of inputs that a job may have
+/// @param notLimited the resources that the worker that described the program can't limit for it
+public record ProgramTraits(
+    Sha256 digest, Split split, ResultKind resultKind, int mostInputs, List<String> notLimited) {
+  /// How the job's result is assembled from the results of its pieces.
+  public enum ResultKind {
+    CONCATENATED,
+    AGGREGATED,
+    FILES,
+    STAGES
+  }
+
+  public ProgramTraits {
+    Check.that(mostInputs > 0, "at most %d inputs", mostInputs);
+    notLimited = List.copyOf(notLimited);
+  }
+}

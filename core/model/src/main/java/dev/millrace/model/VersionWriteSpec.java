@@ -1,0 +1,20 @@
+package dev.millrace.model;
+
+/// Describes a version, or one piece of a version, that is about to be written. Each chunk's header
+/// stores this description for `catalog rebuild`.
+///
+/// @param dataKey the key that encrypts the content. All pieces of a version use the same key
+/// @param piece the index of this piece in the version, starting at 0. An ordinary file has one
+///   piece
+/// @param allowInline whether content of up to 4 KiB may be returned as `Content.Inline`
+/// @param md5 whether to compute the MD5 of the plaintext
+/// @param requireFull whether to fail rather than store fewer copies than the policy requires
+public record VersionWriteSpec(
+    BucketName bucket,
+    ObjectKey key,
+    VersionId version,
+    WrappedKey dataKey,
+    int piece,
+    boolean allowInline,
+    boolean md5,
+    boolean requireFull) {}

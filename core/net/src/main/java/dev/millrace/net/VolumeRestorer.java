@@ -1,0 +1,16 @@
+package dev.millrace.net;
+
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import java.util.function.Consumer;
+
+/// Assigns members to a volume of a restored catalog, so that its chunks can be written back.
+@FunctionalInterface
+public interface VolumeRestorer {
+
+  /// Places and opens a volume, passes its catalog row to `writer`, and then seals the volume. The
+  /// call may be repeated after a failure.
+  ///
+  /// @param bytes the total size of the volume's chunks
+  void fill(VolumeId volume, long bytes, Consumer<Volume> writer);
+}

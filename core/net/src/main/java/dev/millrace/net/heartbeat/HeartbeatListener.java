@@ -1,0 +1,18 @@
+package dev.millrace.net.heartbeat;
+
+import dev.millrace.model.NodeId;
+import dev.millrace.wire.message.Heartbeat;
+import dev.millrace.wire.message.NodeLoad;
+
+/// The callbacks from [HeartbeatService] to its node. They run on the heartbeat thread, and must
+/// not block.
+public interface HeartbeatListener {
+  /// Returns this node's current status, to be sent in heartbeats.
+  NodeLoad load();
+
+  /// Called when a node's heartbeat arrives.
+  void onHeartbeat(NodeId node, Heartbeat.Ping ping);
+
+  /// Called when a master echoes one of this node's heartbeats.
+  void echoed(NodeId master, Heartbeat.Echo echo);
+}

@@ -1,0 +1,136 @@
+package dev.millrace.net.member;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.ClusterMap;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.net.Registration;
+import dev.millrace.net.trust.Identity;
+import dev.millrace.wire.member.MapVersion;
+import dev.millrace.wire.member.SignedMap;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Holds the newest cluster map that this node has seen, and never reverts to an older one.
+/// Thread-safe.
+final class ClusterMapCache {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterMapCache.class);
+
+  private record CachedMap(SignedMap signed, SignedMap.Notice notice, Map<Bytes, Identity> byKey) {
+    static CachedMap of(SignedMap signed) {
+      SignedMap.Notice notice = signed.notice().orElseThrow();
+      ClusterMap map = notice.map();
+      return new CachedMap(
+          signed,
+          notice,
+          map.members().stream()
+              .collect(
+                  Collectors.toMap(
+                      Member::curveKey, member -> Identity.of(map.cluster(), member))));
+    }
+  }
+
+  private final Path folder;
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+  /// This field is written under this object's lock.
+  private volatile CachedMap cached;
+
+  ClusterMapCache(Path folder) {
+    this.folder = folder;
+    this.cached = CachedMap.of(MemberFile.MAP.read(folder));
+  }
+
+  /// Fetches another node's complete map, in several parts if necessary.
+  ///
+  /// @param own the entries that this node already has, which need not be sent
+  /// @param masters the certificate of the authority that signs maps
+  /// @param other sends a fetch request to the other node
+  /// @throws MillraceException UNAUTHENTICATED for a forged map; UNAVAILABLE if the map remains
+  ///   incomplete
+  static SignedMap fetch(
+      List<Bytes> own, X509Certificate masters, Function<Set<Bytes>, SignedMap> other) {
+    SignedMap map = new SignedMap(Bytes.EMPTY, Bytes.EMPTY, own);
+    for (int part = 0; part <= SignedMap.PARTS; part++) {
+      map = other.apply(map.digests()).filledFrom(map.entries());
+      if (!CertificateAuthorities.isSigned(map, masters)) {
+        throw new MillraceException(
+            ErrorCode.UNAUTHENTICATED,
+            "cluster map: no master has signed it: check the node that sent it");
+      }
+      if (map.notice().isPresent()) {
+        return map;
+      }
+    }
+    throw new MillraceException(
+        ErrorCode.UNAVAILABLE, "cluster map: it was only partly received: try again");
+  }
+
+  ClusterMap map() {
+    return cached.notice().map();
+  }
+
+  MapVersion version() {
+    return MapVersion.of(map());
+  }
+
+  SignedMap.Notice notice() {
+    return cached.notice();
+  }
+
+  SignedMap signed() {
+    return cached.signed();
+  }
+
+  Optional<Identity> withKey(Bytes curveKey) {
+    return Optional.ofNullable(cached.byKey().get(curveKey));
+  }
+
+  boolean isMaster(NodeId node) {
+    return map().member(node).filter(member -> member.has(Role.MASTER)).isPresent();
+  }
+
+  /// Adopts a map if it is newer than the current one. The map must be complete and its signature
+  /// already verified. A change that affects only liveness isn't written to disk.
+  void offer(SignedMap signed) {
+    CachedMap next = CachedMap.of(signed);
+    ClusterMap map = next.notice().map();
+    synchronized (this) {
+      if (!MapVersion.of(map).isAfter(version())) {
+        return;
+      }
+      if (next.notice().revision() != notice().revision() || map.lineage() != map().lineage()) {
+        MemberFile.MAP.writeIfPossible(folder, signed);
+      }
+      cached = next;
+    }
+    tellListeners();
+  }
+
+  Registration onChange(Runnable listener) {
+    listeners.add(listener);
+    return () -> listeners.remove(listener);
+  }
+
+  void tellListeners() {
+    for (Runnable listener : listeners) {
+      try {
+        listener.run();
+      } catch (RuntimeException e) {
+        LOG.error("event=map-listener-failed", e);
+      }
+    }
+  }
+}

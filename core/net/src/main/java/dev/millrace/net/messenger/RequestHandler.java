@@ -1,0 +1,20 @@
+package dev.millrace.net.messenger;
+
+import dev.millrace.net.trust.Identity;
+import dev.millrace.wire.message.Message;
+import java.time.Duration;
+
+/// Handles the requests that other nodes send. Each request runs on its own virtual thread, and may
+/// block. An exception is sent as an error response.
+public interface RequestHandler {
+  /// Handles a request from a cluster member.
+  ///
+  /// @param within how much longer the sender will wait for the response
+  Message handle(Identity from, Message request, Duration within);
+
+  /// Handles a [dev.millrace.wire.message.MessageType#HELLO], the only request that a non-member
+  /// may send.
+  ///
+  /// @param claimed the sender's identity. Its CURVE key is authenticated, but its node id is not
+  Message handleHello(Identity claimed, Message hello);
+}

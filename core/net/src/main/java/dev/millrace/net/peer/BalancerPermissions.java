@@ -1,0 +1,146 @@
+package dev.millrace.net.peer;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.Stored;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.IfReplaceable;
+import dev.millrace.model.catalog.MoveRecord;
+import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.PublishStep;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.wire.catalog.CallCodec;
+import java.util.List;
+
+/// Checks which catalog calls a balancer may make. It may change only jobs, and only under its
+/// epoch. It may access only the general records whose kind begins with `job`, because others hold
+/// secrets. Pure.
+final class BalancerPermissions {
+  private static final String JOB_KINDS = "job";
+
+  private BalancerPermissions() {}
+
+  /// @throws MillraceException ACCESS_DENIED
+  static void check(CallCodec.Call call) {
+    boolean allowed =
+        switch (call) {
+          case CallCodec.Call.Execution execution ->
+              execution.command() instanceof CatalogCommand.Fenced<?> fenced
+                  && changesJob(fenced.command());
+          case CallCodec.Call.Read read -> servesJobs(read.query());
+        };
+    if (!allowed) {
+      throw new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          "catalog: a balancer may not make this call: compare the versions of the nodes");
+    }
+  }
+
+  private static boolean changesJob(CatalogCommand<?> command) {
+    return switch (command) {
+      case CatalogCommand.AcceptJob _,
+          CatalogCommand.ReuseResult _,
+          CatalogCommand.RecordTasks _,
+          CatalogCommand.PublishJob _,
+          CatalogCommand.PublishFiles _,
+          PublishStep _,
+          CatalogCommand.EndJob _,
+          CatalogCommand.RetryJob _ ->
+          true;
+      case CatalogCommand.CommitVersion commit ->
+          commit.bucket().equals(BucketName.PIECES)
+              || isOutput(commit.bucket(), commit.id(), commit.stored());
+      case CatalogCommand.ReplaceOutputs replace ->
+          replace.files().stream()
+              .allMatch(file -> isOutput(replace.bucket(), file.versionId(), file.stored()));
+      case CatalogCommand.ChangeRecords change -> ofJobs(change.changes());
+      case CatalogCommand.WithRecords<?> with ->
+          ofJobs(with.changes()) && changesJob(with.command());
+      case IfReplaceable<?> guarded -> changesJob(guarded.command());
+      case CatalogCommand.IfCurrent<?> condition -> changesJob(condition.command());
+      case CatalogCommand.CreateBucket _,
+          CatalogCommand.SetBucketPolicy _,
+          CatalogCommand.DeleteBucket _,
+          CatalogCommand.AddDeleteMarker _,
+          CatalogCommand.DestroyVersion _,
+          CatalogCommand.CopyVersion _,
+          CatalogCommand.ImportVersion _,
+          CatalogCommand.CreateVolume _,
+          CatalogCommand.ChangeVolume _,
+          CatalogCommand.SealVolume _,
+          CatalogCommand.ForgetChunks _,
+          CatalogCommand.ReplaceChunks _,
+          CatalogCommand.CondemnChunks _,
+          ObjectCommand<?> _,
+          CatalogCommand.RewrapKeys _,
+          CatalogCommand.ForgetJob _,
+          CatalogCommand.RedactJob _,
+          CatalogCommand.RestoreJob _,
+          CatalogCommand.IndexJobs _,
+          CatalogCommand.CountUsage _,
+          CatalogCommand.RequireFormat _,
+          CatalogCommand.SetLease _,
+          CatalogCommand.SetRegistry _,
+          CatalogCommand.Fenced<?> _,
+          CatalogCommand.Touch _ ->
+          false;
+    };
+  }
+
+  /// Whether a version is a finished output of a failing job. The balancer may commit it, because
+  /// it could also have published it with the job.
+  private static boolean isOutput(BucketName bucket, VersionId id, Stored stored) {
+    return !bucket.equals(BucketName.CATALOG)
+        && stored
+            .producer()
+            .filter(job -> JobVersions.isDerived(JobVersions.resultVersionId(job), id))
+            .isPresent();
+  }
+
+  private static boolean ofJobs(List<RecordChange> changes) {
+    return changes.stream().allMatch(change -> change.kind().startsWith(JOB_KINDS));
+  }
+
+  private static boolean servesJobs(CatalogQuery<?> query) {
+    return switch (query) {
+      // The copies of the catalog hold the cluster's secrets.
+      case CatalogQuery.GetVersion get -> !get.ref().bucket().equals(BucketName.CATALOG);
+      case CatalogQuery.LocateVersion locate -> !locate.ref().bucket().equals(BucketName.CATALOG);
+      case CatalogQuery.ListObjects list -> !list.request().bucket().equals(BucketName.CATALOG);
+      case CatalogQuery.GetRecord get -> get.kind().startsWith(JOB_KINDS);
+      case CatalogQuery.ListRecords list ->
+          list.kind().startsWith(JOB_KINDS) || list.kind().equals(MoveRecord.BY_OLD);
+      case CatalogQuery.GetBucket _,
+          CatalogQuery.GetVolume _,
+          CatalogQuery.ListVolumes _,
+          CatalogQuery.GetJob _,
+          CatalogQuery.ListJobs _,
+          CatalogQuery.FindJobs _,
+          CatalogQuery.CountJobs _,
+          CatalogQuery.GetTasks _,
+          CatalogQuery.GetHistory _,
+          CatalogQuery.FindResult _,
+          CatalogQuery.FindReusableJobs _,
+          CatalogQuery.CountSessions _ ->
+          true;
+      case CatalogQuery.ListBuckets _,
+          CatalogQuery.ListChunks _,
+          CatalogQuery.ListGarbage _,
+          CatalogQuery.KnownChunks _,
+          CatalogQuery.JobsInUse _,
+          CatalogQuery.FindUnusedJobs _,
+          CatalogQuery.FindJobFile _,
+          CatalogQuery.FindAcls _,
+          CatalogQuery.VersionsToRewrap _,
+          CatalogQuery.ListLeases _,
+          CatalogQuery.CountStaleCommands _,
+          CatalogQuery.LastSequence _,
+          CatalogQuery.GetRegistry _ ->
+          false;
+    };
+  }
+}

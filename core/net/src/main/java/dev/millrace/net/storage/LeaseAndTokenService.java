@@ -1,0 +1,158 @@
+package dev.millrace.net.storage;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.Shortfall;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.LeadershipTerm;
+import dev.millrace.net.LostChunks;
+import dev.millrace.net.Registration;
+import dev.millrace.net.VolumeLease;
+import dev.millrace.net.VolumeLeases;
+import dev.millrace.net.peer.Procedures;
+import dev.millrace.wire.access.ChunkUse;
+import dev.millrace.wire.access.Grant;
+import dev.millrace.wire.access.TransferCalls;
+import dev.millrace.wire.access.TransferCalls.LeaseResponse;
+import dev.millrace.wire.peer.Service;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+
+/// The leader's service that issues volume leases, chunk tokens and the keys that verify those
+/// tokens. An instance lasts for one term. Thread-safe.
+///
+/// Every member may read encrypted chunks, because repair requires it. Only nodes that may get
+/// leases may write chunks, and only nodes that hold the master keys may delete them. Each catalog
+/// lineage has its own keys, so tokens from masters that a restore has replaced are useless.
+public final class LeaseAndTokenService implements Registration {
+  /// The timeout for calls to this service, which is long enough to cover an election.
+  static final Duration TIMEOUT = Duration.ofSeconds(14);
+
+  private final LeadershipTerm term;
+  private final long lineage;
+  private final ClusterView view;
+  private final VolumeLeases leases;
+  private final Procedures procedures;
+  private final Supplier<TokenSecret> secret;
+  private final Clock clock;
+  private final List<Registration> served;
+
+  /// @param secret called for each use, because a master key rotation changes the secret
+  public LeaseAndTokenService(
+      LeadershipTerm term,
+      ClusterView view,
+      VolumeLeases leases,
+      Supplier<TokenSecret> secret,
+      Procedures procedures,
+      Clock clock) {
+    this.term = term;
+    this.lineage = term.lineage();
+    this.view = view;
+    this.leases = leases;
+    this.clock = clock;
+    this.procedures = procedures;
+    this.secret = secret;
+    this.served =
+        List.of(
+            procedures.serve(TransferCalls.GRANTS, this::grants),
+            procedures.serve(TransferCalls.KEY, this::key),
+            procedures.serve(TransferCalls.LEASE, this::lease),
+            procedures.serve(TransferCalls.WRITE_FAILED, (_, failure) -> report(failure)),
+            procedures.serve(TransferCalls.SHORTFALL, (_, asked) -> shortfall(asked)),
+            procedures.serve(TransferCalls.ADMIT_POLICY, (_, policy) -> admit(policy)),
+            procedures.serve(TransferCalls.DEFAULT_POLICY, (_, _) -> leases.defaultPolicy()));
+  }
+
+  private List<Grant> grants(NodeId caller, List<ChunkUse> uses) {
+    for (ChunkUse use : uses) {
+      procedures.admit(
+          caller,
+          switch (use.access().operation()) {
+            case READ -> Service.MEMBERS;
+            case WRITE -> Service.LEASES;
+            case DELETE -> Service.KEYS;
+          });
+    }
+    TokenIssuer issuer = secret.get().issuer(lineage, clock);
+    return uses.stream()
+        .map(use ->
+            issuer.grant(
+                use.node(),
+                generation(use.node()),
+                use.access(),
+                caller,
+                Grants.lifetimeOf(use.access())))
+        .toList();
+  }
+
+  private int generation(NodeId node) {
+    return view.map().member(node).map(Member::generation).orElse(0);
+  }
+
+  private Bytes key(NodeId caller, TransferCalls.KeyName name) {
+    long hoursAway = Math.abs((long) name.number() - TokenIssuer.keyNumber(clock.currentMillis()));
+    TokenSecret current = secret.get();
+    if (name.lineage() != lineage || name.masterKey() != current.masterKey() || hoursAway > 1) {
+      throw new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          "key for tokens: not of this time, lineage or master key: wait for the next cluster map");
+    }
+    return current.issuer(lineage, clock).key(caller, name.number()).value();
+  }
+
+  private LeaseResponse lease(NodeId caller, TransferCalls.LeaseRequest request) {
+    try {
+      VolumeLease lease = leases.openFor(caller, request.policy(), request.avoid());
+      return new LeaseResponse(
+          Optional.of(lease.volume()),
+          Duration.ofNanos(lease.untilNanos() - clock.nanoTime()),
+          lease.shortfall().map(Shortfall::target).orElse(lease.volume().members().size()),
+          lease.shortfall().map(Shortfall::reason).orElse(""),
+          term.appliedMillis());
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.UNAVAILABLE) {
+        throw e;
+      }
+      // Throwing UNAVAILABLE would make the caller look for another leader.
+      return new LeaseResponse(
+          Optional.empty(), Duration.ZERO, 0, String.valueOf(e.getMessage()), 0);
+    }
+  }
+
+  private TransferCalls.ShortfallResponse shortfall(TransferCalls.ShortfallRequest asked) {
+    LostChunks losses = leases.losses();
+    return new TransferCalls.ShortfallResponse(
+        leases.shortfall(asked.policy(), asked.volumes()),
+        losses.among(asked.chunks()),
+        // Computing `possible()` examines every volume, so it is done only for requests that ask
+        // nothing else.
+        !asked.volumes().isEmpty() || !asked.chunks().isEmpty() || losses.possible());
+  }
+
+  private Done admit(StoragePolicy policy) {
+    leases.admit(policy);
+    return Done.DONE;
+  }
+
+  private Done report(TransferCalls.WriteFailure failure) {
+    leases.report(
+        new VolumeLease(failure.volume(), clock.nanoTime(), Optional.empty(), OptionalLong.empty()),
+        failure.member(),
+        failure.reason());
+    return Done.DONE;
+  }
+
+  @Override
+  public void close() {
+    served.forEach(Registration::close);
+  }
+}

@@ -1,0 +1,165 @@
+package dev.millrace.net.storage;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.NodeId;
+import dev.millrace.net.ChunkContext;
+import dev.millrace.net.ChunkService;
+import dev.millrace.wire.ChunkBatch;
+import dev.millrace.wire.ChunkInfo;
+import dev.millrace.wire.EncryptedChunk;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/// Gives callers in this process access to this node's chunks. As with a remote node, a call ends
+/// at its deadline or on an interrupt, even if the disk hangs. Thread-safe.
+///
+/// A disk call can't be cancelled. It therefore runs on another thread with its own buffer, and
+/// keeps both if its caller gives up. If it used the caller's buffer, a late write could store
+/// plaintext.
+public final class LocalChunks implements ChunkService {
+  private static final long IDLE_SECONDS = 10;
+
+  private final ChunkService disks;
+  private final DiskAdmission admission;
+
+  /// Platform threads, because a virtual one that waits for a disk blocks its carrier.
+  private final Executor threads =
+      new ThreadPoolExecutor(
+          0,
+          ChunkRoutes.MAX_REQUESTS,
+          IDLE_SECONDS,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          Thread.ofPlatform().daemon().name("millrace-disk-", 0).factory());
+
+  /// @param admission shared with the requests of other nodes
+  public LocalChunks(ChunkService disks, DiskAdmission admission) {
+    this.disks = disks;
+    this.admission = admission;
+  }
+
+  @Override
+  public NodeId node() {
+    return disks.node();
+  }
+
+  @Override
+  public void put(ChunkContext context, EncryptedChunk chunk) {
+    DiskAdmission.Permit permit =
+        admission
+            .admitPut(
+                chunk.id().volume(),
+                EncryptedChunk.frameCount(chunk.plainBytes()),
+                context.progress()::note)
+            .orElseThrow(this::busy);
+    byte[] buffer = permit.buffer;
+    System.arraycopy(chunk.buffer(), 0, buffer, 0, chunk.encryptedBytes());
+    EncryptedChunk copy =
+        new EncryptedChunk(
+            chunk.id(), chunk.plainBytes(), chunk.recovery(), buffer, chunk.encryptedBytes());
+    run(context, permit, () -> disks.put(context, copy));
+  }
+
+  @Override
+  public void putAll(ChunkContext context, ChunkBatch batch) {
+    DiskAdmission.Permit permit =
+        admission
+            .admitBatch(batch.volume(), batch.sizeBytes(), context.progress()::note)
+            .orElseThrow(this::busy);
+    ChunkBatch copy = batch.copy();
+    run(context, permit, () -> disks.putAll(context, copy));
+  }
+
+  @Override
+  public int read(ChunkContext context, ChunkId id, int firstFrame, int frameCount, byte[] target) {
+    DiskAdmission.Permit permit = borrow(id, false, Math.max(1, frameCount));
+    CompletableFuture<Integer> call =
+        start(() -> disks.read(context, id, firstFrame, frameCount, permit.buffer));
+    try {
+      int length = await(context, call);
+      System.arraycopy(permit.buffer, 0, target, 0, length);
+      return length;
+    } finally {
+      closeAfter(call, permit);
+    }
+  }
+
+  @Override
+  public Optional<ChunkInfo> stat(ChunkContext context, ChunkId id) {
+    return call(context, borrow(id, false, 0), () -> disks.stat(context, id));
+  }
+
+  @Override
+  public void delete(ChunkContext context, ChunkId id) {
+    run(context, borrow(id, true, 0), () -> disks.delete(context, id));
+  }
+
+  private DiskAdmission.Permit borrow(ChunkId id, boolean write, int frames) {
+    return admission.admit(id.volume(), write, frames).orElseThrow(this::busy);
+  }
+
+  private <T> T call(ChunkContext context, DiskAdmission.Permit permit, Supplier<T> work) {
+    CompletableFuture<T> call = start(work);
+    try {
+      return await(context, call);
+    } finally {
+      closeAfter(call, permit);
+    }
+  }
+
+  private static void closeAfter(CompletableFuture<?> call, DiskAdmission.Permit permit) {
+    var _ = call.whenComplete((_, _) -> permit.close());
+  }
+
+  private <T> CompletableFuture<T> start(Supplier<T> call) {
+    try {
+      return CompletableFuture.supplyAsync(call, threads);
+    } catch (RejectedExecutionException _) {
+      return CompletableFuture.failedFuture(busy());
+    }
+  }
+
+  private <T> T await(ChunkContext context, Future<T> call) {
+    try {
+      return call.get(context.left().toNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause
+          ? cause
+          : new IllegalStateException("bug: a call to a disk died", e);
+    } catch (TimeoutException _) {
+      throw failure(ErrorCode.TIMEOUT, "its disk did not respond in time: check the disk");
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw failure(ErrorCode.INTERRUPTED, "interrupted while waiting for its disk: try again");
+    }
+  }
+
+  private MillraceException busy() {
+    return failure(ErrorCode.BUSY, "too many requests wait for its disks: try again");
+  }
+
+  private MillraceException failure(ErrorCode code, String rest) {
+    return new MillraceException(code, "node " + node().brief() + ": " + rest);
+  }
+
+  private void run(ChunkContext context, DiskAdmission.Permit permit, Runnable work) {
+    call(
+        context,
+        permit,
+        () -> {
+          work.run();
+          return true;
+        });
+  }
+}

@@ -1,0 +1,45 @@
+package dev.millrace.tables;
+
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// A question for the user about how to interpret an ambiguous file.
+///
+/// @param id the setting that the answer changes
+/// @param question the question, including the line and the value that raised it
+public record FormatQuestion(String id, String question, List<Choice> choices) {
+  /// One possible answer.
+  public record Choice(String value, String meaning) {}
+
+  /// The question, and how to answer it on the command line.
+  public String message() {
+    return message("");
+  }
+
+  private String message(String scope) {
+    return question
+        + ": add "
+        + choices.stream()
+            .map(choice ->
+                "--answer %s (%s)"
+                    .formatted(quoted(scope + id + "=" + choice.value()), choice.meaning()))
+            .collect(Collectors.joining(" or "));
+  }
+
+  /// Formats the question about one of several files, and how to answer it. If the answer could
+  /// change how the other files are read, the suggested option names this file.
+  public String messageAmongOthers(String file) {
+    boolean harmless =
+        id.equals("clock.zone")
+            || choices.stream()
+                .anyMatch(choice -> choice.value().equals(TimeFormat.DAY_FIRST.word()));
+    return harmless
+        ? message() + ". For this file alone, write " + quoted(file + ":" + id + "=VALUE")
+        : message(file + ":") + ". A name with * answers for several files";
+  }
+
+  /// Quotes a word for the shell, if necessary.
+  public static String quoted(String word) {
+    return word.matches("[\\w.:/=+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+}

@@ -1,0 +1,46 @@
+package dev.millrace.wire.crypto;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.model.NodeId;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import javax.crypto.SecretKey;
+import javax.crypto.spec.SecretKeySpec;
+
+/// Derives the session key that a node and a master use to authenticate their heartbeats and
+/// echoes.
+public final class HeartbeatSessionKey {
+  private static final byte[] PURPOSE = "millrace session v1".getBytes(StandardCharsets.US_ASCII);
+
+  private static final byte[] ID_PURPOSE =
+      "millrace session key id v1".getBytes(StandardCharsets.US_ASCII);
+
+  private HeartbeatSessionKey() {}
+
+  /// A value that both sides compare to confirm that they have the same key. It doesn't reveal the
+  /// key.
+  public static Bytes id(SecretKey key) {
+    return Bytes.copyOf(
+        Primitives.hkdf(key.getEncoded(), PURPOSE, ID_PURPOSE, Primitives.KEY_BYTES));
+  }
+
+  /// Whether a peer's key id contradicts ours. Peers before release 0.6 send an empty one.
+  public static boolean differs(Bytes ownId, Bytes peerId) {
+    return peerId.length() > 0 && !peerId.equals(ownId);
+  }
+
+  /// HKDF-SHA256 of the master's secret and the node's salt. The info is `millrace session v1`, the
+  /// node's id and its generation in 4 bytes, big-endian.
+  public static SecretKey derive(Bytes secret, Bytes salt, NodeId node, int generation) {
+    byte[] info =
+        ByteBuffer.allocate(PURPOSE.length + 2 * Long.BYTES + Integer.BYTES)
+            .put(PURPOSE)
+            .putLong(node.value().high())
+            .putLong(node.value().low())
+            .putInt(generation)
+            .array();
+    return new SecretKeySpec(
+        Primitives.hkdf(secret.toArray(), salt.toArray(), info, Primitives.KEY_BYTES),
+        "HmacSHA256");
+  }
+}

@@ -1,0 +1,70 @@
+package dev.millrace.wire.crypto;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Check;
+import dev.millrace.base.Id128;
+import dev.millrace.model.VersionId;
+import java.util.Arrays;
+import javax.crypto.SecretKey;
+
+/// One numbered master key. The key is never used directly for encryption. Instead, each purpose
+/// has its own derived key:
+///
+/// ```
+/// check     HKDF-SHA256(key, info: "millrace check v1"), first 8 bytes: identifies the key, not secret
+/// wrapping  HKDF-SHA256(key, info: "millrace wrap v1")
+/// recovery  HKDF-SHA256(key, info: "millrace recovery v1" ‖ chunk id), one for each chunk
+/// ```
+///
+/// Workers use a [RecoveryKey] instead of the per-chunk recovery key.
+final class MasterKey {
+  static final int CHECK_BYTES = 8;
+
+  private final int number;
+  private final byte[] value;
+  private final byte[] check;
+  private final SecretKey wrapping;
+
+  MasterKey(int number, byte[] value) {
+    Check.that(number > 0, "master key number %d", number);
+    Check.that(value.length == Primitives.KEY_BYTES, "master key of %d bytes", value.length);
+    this.number = number;
+    this.value = value.clone();
+    this.check =
+        Arrays.copyOf(Primitives.derive(value, "millrace check v1").getEncoded(), CHECK_BYTES);
+    this.wrapping = Primitives.derive(value, "millrace wrap v1");
+  }
+
+  int number() {
+    return number;
+  }
+
+  /// Distinguishes this key from another one with the same number. Not secret.
+  Bytes check() {
+    return Bytes.copyOf(check);
+  }
+
+  byte[] raw() {
+    return value;
+  }
+
+  SecretKey wrapping() {
+    return wrapping;
+  }
+
+  SecretKey recovery(long volumeNumber, long local) {
+    return Primitives.derive(value, "millrace recovery v1", volumeNumber, local);
+  }
+
+  RecoveryKey recovery(VersionId version) {
+    Id128 id = version.value();
+    SecretKey key = Primitives.derive(value, "millrace version recovery v2", id.high(), id.low());
+    return new RecoveryKey(
+        new KeyFingerprint(number, check()), version, Bytes.copyOf(key.getEncoded()));
+  }
+
+  @Override
+  public String toString() {
+    return "MasterKey[" + number + "]";
+  }
+}

@@ -1,0 +1,32 @@
+package dev.millrace.wire.crypto;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Check;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.VersionId;
+import javax.crypto.SecretKey;
+
+/// The key with which a node that has no master keys encrypts the recovery headers of one job's
+/// output. It can't decrypt the headers of any other job.
+///
+/// ```
+/// key      HKDF-SHA256(master key, info: "millrace version recovery v2" ‖ version id)
+/// a chunk  HKDF-SHA256(key, info: "millrace recovery v2" ‖ chunk id)
+/// ```
+///
+/// @param version the id of the job's result. The key also covers the ids that
+///   [dev.millrace.model.JobVersions] derives from it
+public record RecoveryKey(KeyFingerprint master, VersionId version, Bytes key) {
+  public RecoveryKey {
+    Check.that(
+        key.length() == Primitives.KEY_BYTES && master.check().length() == MasterKey.CHECK_BYTES,
+        "recovery key %s of %s",
+        key,
+        master);
+  }
+
+  SecretKey of(ChunkId chunk) {
+    return Primitives.derive(
+        key.toArray(), "millrace recovery v2", chunk.volumeNumber(), chunk.local());
+  }
+}

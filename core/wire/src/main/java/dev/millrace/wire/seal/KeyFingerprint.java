@@ -1,8 +1,0 @@
-package dev.millrace.wire.seal;
-
-import dev.millrace.base.Bytes;
-
-/// Identifies one master key. The fingerprint is not secret.
-///
-/// @param check distinguishes the key from another that was prepared under the same number
-public record KeyFingerprint(int number, Bytes check) {}

@@ -1,0 +1,5 @@
+/// Tests of sealing.
+@NullMarked
+package dev.millrace.wire.crypto;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Tests of sealing.
-@NullMarked
-package dev.millrace.wire.seal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,142 @@
+package dev.millrace.cli.files;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.Limits;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.client.operation.LinkOperations.Link;
+import dev.millrace.client.operation.MoveOperations;
+import dev.millrace.client.operation.TrashOperations;
+import dev.millrace.client.operation.UseOperations;
+import dev.millrace.client.operation.UseOperations.Uses;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.KeySelection;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Tracks the share links and analyses that refer to the files that a command removes, moves or
+/// restores.
+final class AffectedLinksAndAnalyses {
+  private final Session session;
+  private final List<KeyScope> scopes;
+
+  /// The uses before the change, for the scopes that may have any.
+  private final Map<KeyScope, Uses> before = new LinkedHashMap<>();
+
+  /// Records the current uses of everything that the name may select. Call this before the command
+  /// changes anything.
+  AffectedLinksAndAnalyses(Session session, ObjectName name, boolean recursive) {
+    this.session = session;
+    this.scopes = scopes(name, recursive);
+    for (KeyScope scope : scopes) {
+      if (session.millrace().mayHaveUses(scope)) {
+        before.put(scope, session.call(UseOperations.USES, scope));
+      }
+    }
+  }
+
+  /// Returns the scopes that a name may select: its key, the folder with that name, or the folder
+  /// in which its wildcards begin.
+  static List<KeyScope> scopes(ObjectName name, boolean recursive) {
+    String path = name.path().replaceFirst("(?s)[^/]*[*?].*", "");
+    var scope = new KeyScope(name.bucket(), path);
+    return recursive && !scope.folder() && path.getBytes(UTF_8).length < Limits.KEY_BYTES
+        ? List.of(scope, new KeyScope(name.bucket(), path + "/"))
+        : List.of(scope);
+  }
+
+  /// Warns about the share links whose files are now gone.
+  void nameLinks() {
+    before.forEach((scope, earlier) -> {
+      Uses after = session.call(UseOperations.USES, scope);
+      Set<String> working = after.links().stream().map(Link::id).collect(Collectors.toSet());
+      earlier.links().stream()
+          .filter(link -> !working.contains(link.id()))
+          .map(AffectedLinksAndAnalyses::describe)
+          .forEach(session::printNotice);
+      if (earlier.otherLinks() > after.otherLinks()) {
+        session.printNotice(
+            "%s: other users have created %s to it, which may share whatever is stored there next: ask an administrator to check 'millrace share ls --all'"
+                .formatted(
+                    scope, Printable.count(earlier.otherLinks() - after.otherLinks(), "link")));
+      }
+    });
+  }
+
+  /// Warns if a move has left version histories under the old name. A single version that the move
+  /// itself deleted isn't worth a warning. Only the first page of each scope is checked.
+  private void noteWhatStays() {
+    for (KeyScope scope : scopes) {
+      var request =
+          new ListRequest(
+              scope.bucket(), scope.path(), "", true, Optional.empty(), Limits.PAGE_ENTRIES);
+      List<Listed> entries = session.files().list(request).entries();
+      for (int i = 2; i < entries.size(); i++) {
+        Listed newest = entries.get(i - 2);
+        if (newest.current()
+            && newest.deleteMarker()
+            && newest.key().equals(entries.get(i).key())
+            && scope.covers(KeyScope.of(scope.bucket(), newest.key()))) {
+          session.printNotice(
+              Text.printable(scope.toString())
+                  + ": earlier versions and permissions stay under the old name: use 'millrace mv --whole' to move them too");
+          return;
+        }
+      }
+    }
+  }
+
+  private static String describe(Link link) {
+    String recipient = link.recipient().map(name -> " for " + name).orElse("");
+    String effect =
+        link.version().isPresent()
+            ? "it won't work while that name is deleted"
+            : link.uploads().isPresent()
+                ? "it still points to that name and accepts uploads"
+                : "it still points to that name, and will share whatever is stored there next";
+    return "link %s to %s/%s%s: %s: revoke it with 'millrace share revoke %s'"
+        .formatted(link.id(), link.bucket(), link.path(), recipient, effect, link.id());
+  }
+
+  /// Reports what a move has left behind, and records the rename so that analyses follow the files.
+  void movedTo(KeySelection selection, ObjectName target) {
+    nameLinks();
+    noteWhatStays();
+    for (KeyScope from : before.keySet()) {
+      if (selection.selects(from.path() + (from.folder() ? "x" : ""))) {
+        // A caller may have permissions on the files but not on their folder.
+        Failures.tolerating(
+            ErrorCode.ACCESS_DENIED,
+            () ->
+                session.call(
+                    MoveOperations.NOTE_RENAME, WholeMove.rename(from, selection, target)));
+      }
+    }
+  }
+
+  /// Resumes the links that a deletion in the console has suspended.
+  void restored() {
+    for (KeyScope scope : before.keySet()) {
+      long resumed =
+          session
+              .call(
+                  TrashOperations.RESUME_LINKS,
+                  new UseOperations.Paths(scope.bucket(), List.of(scope.path())))
+              .links();
+      if (resumed > 0) {
+        session.printNotice(scope + ": resumed " + Printable.count(resumed, "link"));
+      }
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.local.FileDigest;
+import dev.millrace.cli.local.LocalFile;
+import dev.millrace.cli.local.StopSignal;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.Listed;
+
+/// Compares a local file with a stored one.
+public final class LocalFileComparison {
+  private LocalFileComparison() {}
+
+  /// Whether the local and stored files have the same content and the same file type.
+  ///
+  /// @param byTime whether equal size and modification time are enough. If not, or if the times
+  ///   differ, the local file is hashed
+  public static boolean sameBytes(LocalFile file, Listed stored, boolean byTime, StopSignal stop) {
+    return sameSizeAndKind(file, stored)
+        && ((byTime && sameTime(file, stored)) || sameDigest(file, stored.etag(), stop));
+  }
+
+  static boolean sameSizeAndKind(LocalFile file, Listed stored) {
+    return stored.sizeBytes() == file.sizeBytes()
+        && stored.file().kind() == file.attributes().kind();
+  }
+
+  /// Whether the file has the stored time and mode, if they are stored.
+  static boolean sameAttributes(LocalFile file, Listed stored) {
+    FileAttributes here = file.attributesLike(stored.file());
+    FileAttributes there = stored.file();
+    return (there.modified().isEmpty() || there.modified().equals(here.modified()))
+        && (there.mode().isEmpty() || there.mode().equals(here.mode()));
+  }
+
+  static boolean sameTime(LocalFile file, Listed stored) {
+    return stored.file().modified().isPresent()
+        && stored.file().modified().equals(file.attributesLike(stored.file()).modified());
+  }
+
+  // A file that can't be digested is transferred again, and the transfer then reports the problem.
+  private static boolean sameDigest(LocalFile file, String etag, StopSignal stop) {
+    try {
+      return etag.equals(FileDigest.md5(file, stop));
+    } catch (MillraceException e) {
+      stop.check();
+      return false;
+    }
+  }
+}

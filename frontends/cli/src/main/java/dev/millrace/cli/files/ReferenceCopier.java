@@ -1,0 +1,188 @@
+package dev.millrace.cli.files;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Parallel;
+import dev.millrace.cli.command.SelectedObjects;
+import dev.millrace.cli.command.SelectionOptions;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.JsonViews;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.Progress;
+import dev.millrace.client.Files;
+import dev.millrace.model.KeySelection;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Copies or moves the current versions of objects by reference, for `cp` and `mv`. A second run of
+/// a move continues where the first one ended. The counts are thread-safe.
+final class ReferenceCopier implements AutoCloseable {
+  private final Session session;
+  private final Files files;
+  private final boolean move;
+  private final Progress progress;
+  private final @Nullable JsonOut json;
+  private final Set<ObjectRef> made = new HashSet<>();
+
+  @GuardedBy("this")
+  private long count;
+
+  @GuardedBy("this")
+  private long bytes;
+
+  /// @param move whether the source is removed after it was copied
+  ReferenceCopier(Session session, boolean move) {
+    this.session = session;
+    this.files = session.files();
+    this.move = move;
+    this.progress = session.progress(move ? "mv" : "cp", false);
+    this.json = session.json() ? JsonOut.array(session.out()) : null;
+  }
+
+  /// Copies the objects that a name selects, and reports those that can't be copied. Throws if the
+  /// name matches nothing or the store fails.
+  ///
+  /// @param several whether other sources are being copied to the same target
+  void all(ObjectName source, SelectionOptions options, ObjectName target, boolean several) {
+    SelectedObjects selected = SelectedObjects.of(files, source, options, false);
+    KeySelection selection = selected.selection();
+    checkApart(source, selection, target);
+    Iterator<Listed> listing = selected.listOrFail(files);
+    Optional<AffectedLinksAndAnalyses> affected =
+        move
+            ? Optional.of(new AffectedLinksAndAnalyses(session, source, options.recursive()))
+            : Optional.empty();
+    try (Parallel parallel = new Parallel(session.stop())) {
+      while (listing.hasNext()) {
+        Listed listed = listing.next();
+        String key = selection.at(target.path(), listed.key().value());
+        if (key.isEmpty() && listed.folderMarker()) {
+          // The folder becomes the top of a bucket, which needs no marker.
+          if (move) {
+            var _ = files.delete(source.bucket(), listed.key());
+          }
+          continue;
+        }
+        if (target.bucket().equals(source.bucket()) && selection.selects(key)) {
+          session.report(
+              invalid(
+                  source + ": '" + Text.printable(key) + "' would be both a source and a target",
+                  "choose a target outside it"));
+          continue;
+        }
+        try {
+          ObjectRef place = ObjectRef.current(target.bucket(), new ObjectKey(key));
+          if (several && !listed.folderMarker() && !made.add(place)) {
+            throw invalid(
+                selected.ref(listed) + ": another source was stored as " + place,
+                "copy it to another place");
+          }
+          parallel.start(0, () -> one(selected.ref(listed), place));
+        } catch (MillraceException e) {
+          reportOrThrow(e);
+        }
+      }
+      parallel.finish();
+    }
+    affected.ifPresent(it -> it.movedTo(selection, target));
+  }
+
+  // Copying a folder into itself would never end. Copying a name to itself does nothing.
+  private void checkApart(ObjectName source, KeySelection selection, ObjectName target) {
+    if (!source.bucket().equals(target.bucket()) || selection.wildcards()) {
+      return;
+    }
+    String inside = selection.under() ? source.path() : source.path() + "/";
+    boolean onto =
+        !selection.under() && selection.at(target.path(), source.path()).equals(source.path());
+    boolean into =
+        !selection.single() && selection.at(target.path(), inside + "x").startsWith(inside);
+    if (onto || into) {
+      throw invalid(
+          Text.printable(source + " to " + target)
+              + (onto
+                  ? ": the source and target are the same"
+                  : ": the target is inside the source"),
+          "choose another target");
+    }
+  }
+
+  private static MillraceException invalid(String what, String remedy) {
+    return MillraceException.invalid(what + ": " + remedy);
+  }
+
+  private void one(ObjectRef source, ObjectRef target) {
+    try {
+      done(move ? move(files, source, target) : files.copy(source, target.bucket(), target.key()));
+    } catch (MillraceException e) {
+      reportOrThrow(e);
+    }
+  }
+
+  /// Moves one version. The old name keeps its version, so this can exceed a quota where `mv
+  /// --whole` would not.
+  static ObjectInfo move(Files files, ObjectRef source, ObjectRef target) {
+    try {
+      return files.move(source, target.bucket(), target.key());
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.QUOTA_EXCEEDED || !source.bucket().equals(target.bucket())) {
+        throw e;
+      }
+      throw new MillraceException(
+          e.code(),
+          e.getMessage()
+              + ". 'mv' keeps a version at the old name: use 'mv --whole', which moves all versions and needs no extra space",
+          e);
+    }
+  }
+
+  private void reportOrThrow(MillraceException failure) {
+    switch (failure.code()) {
+      case NO_SUCH_KEY, NO_SUCH_VERSION, INVALID_KEY, INVALID_ARGUMENT, INPUT_CHANGED ->
+          session.report(failure);
+      default -> throw failure;
+    }
+  }
+
+  private synchronized void done(ObjectInfo version) {
+    count++;
+    bytes += version.sizeBytes();
+    session.warnIfUnderReplicated(version);
+    progress.at(bytes, -1, Printable.count(count, "object"));
+    if (json != null) {
+      json.element(JsonViews.version(version));
+    }
+  }
+
+  /// Prints the totals.
+  synchronized void summarise() {
+    progress.close();
+    if (json == null && count > 0) {
+      session.line(
+          (move ? "moved " : "copied ")
+              + Printable.count(count, "object")
+              + ", "
+              + ByteUnits.format(bytes));
+    }
+  }
+
+  @Override
+  public void close() {
+    progress.close();
+    if (json != null) {
+      json.close();
+    }
+  }
+}

@@ -1,0 +1,58 @@
+package dev.millrace.cli.show;
+
+import dev.millrace.client.Explanation;
+import dev.millrace.client.Jobs;
+import dev.millrace.model.CompanionRule;
+import dev.millrace.model.EachNames;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.OutputSourceMetadata;
+import dev.millrace.model.ProgramSettings;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Finds the provenance of one stored result. An output of `--each` is explained with only its own
+/// inputs, rather than all of the job's.
+public final class ResultProvenance {
+  private ResultProvenance() {}
+
+  /// Explains the job that made `result`.
+  public static Explanation explain(Jobs jobs, ObjectInfo result, int mostInputs) {
+    JobId job = result.producer().orElseThrow();
+    Optional<OutputSourceMetadata> sourceMetadata = OutputSourceMetadata.in(result.metadata());
+    if (sourceMetadata.isPresent()) {
+      Explanation from =
+          jobs.explain(job, sourceMetadata.get().input(), 1 + CompanionRule.MOST_PATTERNS);
+      ProgramSettings settings = from.computed().spec().program().settings();
+      if (settings.each()) {
+        return with(from, from.inputs().stream().limit(settings.companions().groupSize()).toList());
+      }
+    }
+    Explanation from = jobs.explain(job, mostInputs);
+    return from.computed().spec().program().settings().each()
+            && JobVersions.isDerived(JobVersions.resultVersionId(job), result.id())
+        ? byPath(jobs.explain(job, Integer.MAX_VALUE), result).orElse(from)
+        : from;
+  }
+
+  /// Finds an output's input by its path, because outputs from release 0.2 have no
+  /// `OutputSourceMetadata`.
+  private static Optional<Explanation> byPath(Explanation from, ObjectInfo result) {
+    JobSpec spec = from.job().spec();
+    Map<String, Explanation.Input> byOutput = new HashMap<>();
+    from.inputs()
+        .forEach(input -> byOutput.put(EachNames.output(spec.program(), input.label()), input));
+    String path = result.key().value().substring(spec.outputKey().value().length() + 1);
+    return EachNames.outputOf(path, byOutput.keySet(), spec.program())
+        .map(byOutput::get)
+        .map(input -> with(from, List.of(input)));
+  }
+
+  private static Explanation with(Explanation from, List<Explanation.Input> inputs) {
+    return new Explanation(from.job(), from.computed(), inputs.size(), inputs, from.ancestors());
+  }
+}

@@ -1,0 +1,260 @@
+package dev.millrace.console.analyses;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.analysis.layout.Layout;
+import dev.millrace.analysis.layout.Preview;
+import dev.millrace.analysis.layout.TemplateProposal;
+import dev.millrace.analysis.run.Analyses;
+import dev.millrace.analysis.run.Recordings.Found;
+import dev.millrace.analysis.run.StoredSource;
+import dev.millrace.analysis.template.FileAnswer;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.AnalysisOperations;
+import dev.millrace.console.frame.Form;
+import dev.millrace.tables.FormatQuestion;
+import dev.millrace.tables.UnreadableTableException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Works out how to read each selected recording before it is analysed: its template, and the
+/// questions that its file raises. An answer changes the template only for the files that raised
+/// the question.
+public final class AnalysisPlan {
+  private static final int MAX_PREVIEWS = 10;
+
+  /// Matches answers that are safe to apply to every file, because they have no effect on files
+  /// that don't raise the question.
+  private static final Pattern HARMLESS =
+      Pattern.compile("clock.format=(?:day|month)-first|clock.zone=.*");
+
+  /// A recording, and how it would be read given the answers so far.
+  ///
+  /// @param file the key of its main file
+  /// @param answers the answers, each in the form `SETTING=VALUE`
+  /// @param failure the reason why the analysis is already known to fail, if any
+  public record Item(
+      Found recording,
+      String file,
+      Template template,
+      List<String> answers,
+      Optional<Preview> preview,
+      boolean asks,
+      Optional<String> failure) {
+    /// Returns the name of the form field in which the user says what this file's columns contain.
+    public String field() {
+      return columnsField(file);
+    }
+  }
+
+  private final List<Item> items = new ArrayList<>();
+  private final Map<String, FormatQuestionField> questions = new LinkedHashMap<>();
+  private final Map<String, String> leftOut;
+  private final Analyses analyses;
+  private final Template given;
+  private final Form form;
+
+  /// Reads the first rows of each table.
+  ///
+  /// @param leftOut the selected files that are not recordings, each with the reason
+  AnalysisPlan(
+      Analyses analyses,
+      List<Found> recordings,
+      Map<String, String> leftOut,
+      Template given,
+      Form form) {
+    this.analyses = analyses;
+    this.leftOut = leftOut;
+    this.given = given;
+    this.form = form;
+    recordings.forEach(recording -> items.add(applyAnswers(recording)));
+  }
+
+  /// Returns a short hash of a string, for use in a field name.
+  static String digest(String text) {
+    return Long.toHexString(UUID.nameUUIDFromBytes(text.getBytes(UTF_8)).getLeastSignificantBits());
+  }
+
+  private static String columnsField(String file) {
+    return "columns-" + digest(file);
+  }
+
+  /// Applies the form's answers to a recording until no more apply, because one answer can raise
+  /// another question.
+  private Item applyAnswers(Found recording) {
+    var main = (StoredSource) recording.files().getFirst();
+    String file = main.ref().key().value();
+    Set<String> answers = new LinkedHashSet<>(form.all(columnsField(file)));
+    answers.removeIf(answer -> !answer.contains("="));
+    while (true) {
+      Template template = recording.template(given);
+      for (String answer : answers) {
+        template = template.answer(setting(answer), value(answer));
+      }
+      try {
+        TemplateProposal proposal = recording.propose(template, Layout.Depth.QUESTIONS);
+        List<FormatQuestion> formatQuestions =
+            proposal.questions().isEmpty() ? lateQuestions(main, template) : proposal.questions();
+        int before = answers.size();
+        for (FormatQuestion question : formatQuestions) {
+          questions
+              .computeIfAbsent(
+                  FormatQuestionField.field(question), _ -> new FormatQuestionField(question, form))
+              .ask(file)
+              .ifPresent(answer -> answers.add(question.id() + "=" + answer));
+        }
+        if (answers.size() == before) {
+          return new Item(
+              recording,
+              file,
+              template,
+              List.copyOf(answers),
+              proposal.preview(),
+              !formatQuestions.isEmpty(),
+              proposal.preview().flatMap(Preview::failure));
+        }
+      } catch (UnreadableTableException e) {
+        return new Item(
+            recording,
+            file,
+            template,
+            List.copyOf(answers),
+            Optional.empty(),
+            false,
+            Optional.ofNullable(e.getMessage()));
+      }
+    }
+  }
+
+  /// Returns the clock questions from the reports of earlier failed analyses. A clock jump deep
+  /// inside a file is only found when the job reads the whole file.
+  private List<FormatQuestion> lateQuestions(StoredSource main, Template template) {
+    boolean zoned = template.clock().flatMap(Template.Timing::zone).isPresent();
+    boolean ordered =
+        template.clock().flatMap(Template.Timing::format).orElse("").startsWith("time-of-day-");
+    try {
+      return analyses.dependingOn(main.ref().bucket(), main.ref().key().value()).stream()
+          .filter(one -> one.state() == AnalysisOperations.State.FAILED)
+          .flatMap(one -> ResultFolder.of(one).report(main.files()).doubts().stream())
+          .filter(question ->
+              question.id().equals("clock.zone")
+                  ? !zoned
+                  : !ordered
+                      && question.choices().stream()
+                          .anyMatch(choice -> choice.value().startsWith("time-of-day-")))
+          .toList();
+    } catch (MillraceException _) {
+      // The report can't be read, so the job raises the question again.
+      return List.of();
+    }
+  }
+
+  private static String setting(String answer) {
+    return answer.substring(0, answer.indexOf('='));
+  }
+
+  private static String value(String answer) {
+    return answer.substring(answer.indexOf('=') + 1);
+  }
+
+  /// Returns the template with all answers applied, under a new name. Answers that don't apply to
+  /// every table are stored with the names of their files.
+  Template named(String name) {
+    Template template = given.answer("name", name);
+    List<String> answers =
+        items.stream().flatMap(item -> item.answers().stream()).distinct().toList();
+    for (String answer : answers) {
+      List<Item> having = items.stream().filter(item -> item.answers().contains(answer)).toList();
+      boolean undisputed =
+          answers.stream().filter(other -> setting(other).equals(setting(answer))).count() == 1;
+      if (having.size() >= tables().count() || (undisputed && HARMLESS.matcher(answer).matches())) {
+        template = template.answer(setting(answer), value(answer));
+      } else {
+        for (Item item : having) {
+          template =
+              template.answer(new FileAnswer(shortestName(item), setting(answer), value(answer)));
+        }
+      }
+    }
+    return template;
+  }
+
+  private String shortestName(Item item) {
+    String name = item.recording().files().getFirst().name();
+    return items.stream()
+                .filter(other -> other.recording().files().getFirst().name().equals(name))
+                .count()
+            == 1
+        ? name
+        : item.recording().place();
+  }
+
+  public List<Item> items() {
+    return List.copyOf(items);
+  }
+
+  /// Returns all questions, including those that have been answered.
+  public List<FormatQuestionField> questions() {
+    return List.copyOf(questions.values());
+  }
+
+  public long openQuestions() {
+    return questions.values().stream().filter(FormatQuestionField::open).count();
+  }
+
+  private Stream<Item> tables() {
+    return items.stream().filter(item -> item.preview().isPresent());
+  }
+
+  /// Returns the tables to preview on the page. Tables for which the user has chosen column
+  /// meanings come first, so that those choices stay in the form.
+  public List<Item> previews() {
+    return tables()
+        .sorted(
+            Comparator.<Item, Boolean>comparing(
+                    item -> form.all(item.field()).stream().allMatch(String::isEmpty))
+                .thenComparing(
+                    item -> !item.asks() && item.failure().isEmpty() && item.answers().isEmpty())
+                .thenComparing(item -> item.preview().orElseThrow().warnings().isEmpty()))
+        .limit(MAX_PREVIEWS)
+        .toList();
+  }
+
+  public long moreTables() {
+    return Math.max(0, tables().count() - MAX_PREVIEWS);
+  }
+
+  /// Returns the meanings that a user can assign to a column, as a map from answer to label.
+  public Map<String, String> meanings(String column) {
+    // Names are compared by their letters and digits.
+    String name = column.replace('=', ' ');
+    Map<String, String> meanings = new LinkedHashMap<>();
+    meanings.put("clock.column=" + name, "Time");
+    meanings.put("person=" + name, "Person");
+    meanings.put("algorithm.lead=" + name, "ECG lead");
+    given
+        .columns()
+        .forEach(sign -> meanings.put("columns." + name + "=" + sign.name(), sign.name()));
+    meanings.put("columns." + name + "=" + Template.NONE, "Other numeric data");
+    return meanings;
+  }
+
+  /// The failures that are already known.
+  public List<String> failures() {
+    return items.stream().flatMap(item -> item.failure().stream()).toList();
+  }
+
+  public Map<String, String> leftOut() {
+    return leftOut;
+  }
+}

@@ -1,0 +1,191 @@
+package dev.millrace.console.backup;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.BackupOperations;
+import dev.millrace.client.operation.BackupOperations.BackupReport;
+import dev.millrace.client.operation.BackupOperations.BackupTask;
+import dev.millrace.client.operation.BackupOperations.StartBackupTask;
+import dev.millrace.client.operation.ChangePlan;
+import dev.millrace.client.operation.ChangePlan.Consequence;
+import dev.millrace.client.operation.SnapshotFileOperations.Choices;
+import dev.millrace.client.operation.SnapshotFileOperations.GetFiles;
+import dev.millrace.client.operation.SnapshotFileOperations.OnDifference;
+import dev.millrace.console.files.ChangePreview;
+import dev.millrace.console.files.Folder;
+import dev.millrace.console.files.Picker;
+import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.console.frame.Form;
+import dev.millrace.model.ListRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Restores files from a backup. A dry run produces the [ChangePreview], and a second one checks it
+/// after the user has confirmed. By default, only missing files are restored.
+public final class BackupRestoreFlow {
+  /// The dialog that previews a restore.
+  ///
+  /// @param report the dry run's report, or empty while it is still running
+  /// @param outdated whether this dialog replaces a confirmed preview that is no longer accurate
+  public record ConfirmationDialog(
+      String action,
+      GetFiles files,
+      Optional<BackupReport> report,
+      Map<String, String> fields,
+      boolean outdated) {
+    public ChangePlan plan() {
+      return report.flatMap(BackupReport::plan).orElse(new ChangePlan(List.of()));
+    }
+
+    public Choices choices() {
+      return files.choices().orElseThrow();
+    }
+
+    public boolean anyMoved() {
+      return files.from().equals(files.to())
+          && (!choices().skipMoved() || plan().count(Consequence.MOVED_SKIPPED) > 0);
+    }
+
+    public boolean anyDiffer() {
+      return choices().differing() != OnDifference.SKIP || plan().count(Consequence.KEPT) > 0;
+    }
+  }
+
+  private final ConsoleRequest request;
+  private final ChangePreview preview;
+
+  BackupRestoreFlow(ConsoleRequest request) {
+    this.request = request;
+    this.preview = new ChangePreview(request);
+  }
+
+  void begin() {
+    var place = SnapshotPages.Place.of(request);
+    var files =
+        new GetFiles(
+            Optional.of(place.snapshot()),
+            place.folder(),
+            SnapshotPages.names(request),
+            otherFolder().orElse(place.folder()),
+            request.form().checked("versions"),
+            false,
+            true);
+    show(
+        start(place.target(), files, new Choices(OnDifference.SKIP, true), true, Optional.empty())
+            .id(),
+        false);
+  }
+
+  /// Returns the destination folder, if the user chose a different one. It comes from the picker,
+  /// or from the text field of release 0.5's form. Its bucket must exist.
+  private Optional<String> otherFolder() {
+    Form form = request.form();
+    Optional<Folder> folder =
+        form.checked("elsewhere")
+            ? Optional.of(Picker.target(request))
+            : form.optional("to").map(Folder::parse);
+    folder.ifPresent(
+        it -> request.files().list(ListRequest.all(it.bucket(), it.prefix()).limitedTo(1)));
+    return folder.map(Folder::path);
+  }
+
+  /// Handles the next request of a restore. It either polls the current dry run, or starts a new
+  /// one to check a confirmed preview or to show the effect of different choices.
+  void proceed() {
+    Form form = request.form();
+    if (!form.checked("seen")) {
+      show(request.path("id"), form.checked("checking"));
+      return;
+    }
+    StartBackupTask planned = task(request.path("id")).request();
+    GetFiles files = planned.files().orElseThrow();
+    var chosen =
+        new Choices(
+            Stream.of(OnDifference.values())
+                .filter(it -> it.name().equals(form.text("differing")))
+                .findAny()
+                .orElse(OnDifference.SKIP),
+            !form.checked("moved"));
+    show(
+        start(planned.target(), files, chosen, true, preview.cutoff()).id(),
+        files.choices().equals(Optional.of(chosen)));
+  }
+
+  /// @param checking whether this dry run rechecks a preview that the user has confirmed
+  private void show(String id, boolean checking) {
+    BackupTask task = task(id);
+    GetFiles files = task.request().files().orElseThrow();
+    Optional<BackupReport> report = task.report();
+    Optional<ChangePlan> plan = report.flatMap(BackupReport::plan);
+    List<ChangePreview.Section> changes =
+        plan.stream()
+            .flatMap(it -> it.items().stream())
+            .filter(it ->
+                it.consequence() != Consequence.KEPT
+                    && it.consequence() != Consequence.MOVED_SKIPPED)
+            .map(ChangePreview.Section::of)
+            .toList();
+    if (plan.isPresent()
+        && (checking
+            ? preview.covers(changes)
+            : needsNoConfirmation(files, plan.get())
+                && report.orElseThrow().failures().isEmpty())) {
+      var _ =
+          start(
+              task.request().target(),
+              files,
+              files.choices().orElseThrow(),
+              false,
+              preview.cutoff());
+      request.done("Restoring the files.", BackupPages.PATH);
+      return;
+    }
+    Map<String, String> fields =
+        report.isPresent()
+            ? preview.dialogFields(changes, Map.of("seen", "on"))
+            : preview.nextFields(checking ? Map.of("checking", "on") : Map.of());
+    request.dialog(
+        "backup/restore-plan",
+        new ConfirmationDialog(
+            SnapshotPages.PATH + "/restore/" + id,
+            files,
+            report,
+            fields,
+            checking && plan.isPresent()));
+  }
+
+  /// Returns whether a restore can proceed without confirmation. Everything restored to another
+  /// folder is a copy, so a warning about a moved file doesn't count there.
+  private static boolean needsNoConfirmation(GetFiles files, ChangePlan plan) {
+    return plan.warnings().stream()
+        .allMatch(
+            it -> it.consequence() == Consequence.MOVED_COPIED && !files.from().equals(files.to()));
+  }
+
+  private BackupTask task(String id) {
+    BackupTask task = request.call(BackupOperations.TASK, new BackupOperations.OfBackupTask(id));
+    if (task.request().files().filter(GetFiles::dryRun).flatMap(GetFiles::choices).isEmpty()) {
+      throw MillraceException.invalid("This restore preview is not valid. Select the files again");
+    }
+    return task;
+  }
+
+  /// Starts a dry run or the real restore. The preview already shows where replacing a file
+  /// destroys it, so replacing needs no second confirmation.
+  private BackupTask start(
+      String target, GetFiles files, Choices choices, boolean dryRun, Optional<Long> cutoff) {
+    var chosen =
+        new GetFiles(
+            files.snapshot(),
+            files.from(),
+            files.names(),
+            files.to(),
+            files.versions(),
+            choices.differing() == OnDifference.REPLACE,
+            dryRun,
+            Optional.of(choices),
+            cutoff);
+    return request.call(BackupOperations.START, StartBackupTask.get(target, chosen));
+  }
+}

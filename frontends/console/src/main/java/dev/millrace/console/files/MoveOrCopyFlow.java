@@ -1,0 +1,193 @@
+package dev.millrace.console.files;
+
+import static dev.millrace.base.MillraceException.invalid;
+
+import dev.millrace.base.Text;
+import dev.millrace.client.Files;
+import dev.millrace.client.operation.MoveOperations.Renamed;
+import dev.millrace.client.operation.PreviewOperations.Arrival;
+import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.console.frame.Form;
+import dev.millrace.console.frame.Routes;
+import dev.millrace.console.frame.Url;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import dev.millrace.model.NotFoundErrors;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Asks for the destination of a move or copy, and copies a selection there. Each request copies a
+/// bounded part, and the browser resubmits the selection with the position of the next part. Copies
+/// share their source's chunks, so no file data is transferred.
+public final class MoveOrCopyFlow {
+  /// Each selected item costs several commits, so it counts as this many files of a folder.
+  private static final int ROWS_OF_A_NAME = 10;
+
+  /// The dialog that asks for the folder.
+  public record Dialog(Selection selection, boolean moves, Picker picker) {}
+
+  private final ConsoleRequest request;
+  private final Files files;
+  private final Selection selection;
+  private final BucketName source;
+  private final Folder target;
+  private final ChangePreview preview;
+
+  /// The index of the selected item being copied. `newPath` is its destination, and `after` is its
+  /// last copied key.
+  private int index;
+
+  private Optional<String> newPath;
+  private Optional<String> after;
+  private long count;
+
+  private MoveOrCopyFlow(ConsoleRequest request) {
+    Form form = request.form();
+    this.request = request;
+    this.preview = new ChangePreview(request);
+    this.files = request.files();
+    this.selection = Selection.of(request);
+    this.source = selection.folder().bucket();
+    this.target = Picker.target(request);
+
+    this.index = Math.clamp(form.number("index").orElse(0L), 0, selection.size());
+    this.newPath = form.decoded("to").stream().findFirst();
+    this.after = form.decoded("after").stream().findFirst();
+  }
+
+  public static void addTo(Routes routes) {
+    routes.post("/files/{bucket}/move-dialog", request -> ask(request, true));
+    routes.post("/files/{bucket}/copy-dialog", request -> ask(request, false));
+
+    routes.post("/files/{bucket}/copy", request -> new MoveOrCopyFlow(request).run());
+  }
+
+  private static void ask(ConsoleRequest request, boolean moves) {
+    Selection selection = Selection.of(request);
+    request.dialog(
+        "files/transfer",
+        new Dialog(selection, moves, Picker.ofFolder(request, Optional.of(selection.folder()))));
+  }
+
+  private void run() {
+    List<Renamed> paths = selection.into(target);
+    if (index == 0 && after.isEmpty()) {
+      check();
+      var fields = Map.of("items", selection.items(), "target", Url.encode(target.path()));
+      if (preview.respondIfUnconfirmed(
+          "Copy", target.bucket(), paths.stream().flatMap(this::arrivals), fields)) {
+        return;
+      }
+    }
+    for (int rows = 0; rows + count < Batch.ROWS && index < paths.size(); rows += ROWS_OF_A_NAME) {
+      after = copy(paths.get(index));
+      if (after.isEmpty()) {
+        index++;
+        newPath = Optional.empty();
+      }
+    }
+    if (FileChanges.continues(
+        request, "/copy", "Copying", position(), count, preview.nextFields(Map.of()))) {
+      return;
+    }
+    selection.keepFolder(files);
+    preview.done(
+        "Copied %s to %s"
+            .formatted(FileChanges.total(request, count), request.formats().name(target.name())),
+        selection.folder().url());
+  }
+
+  /// Rejects copying a folder into itself, before anything has been changed.
+  private void check() {
+    for (Folder folder : selection.folders()) {
+      if (target.path().startsWith(source + "/" + folder.prefix())) {
+        throw invalid(
+            "'%s': a folder can’t be placed inside itself: choose another folder"
+                .formatted(Text.printable(KeyPaths.name(folder.prefix()))));
+      }
+    }
+  }
+
+  private Stream<Arrival> arrivals(Renamed item) {
+    String path = item.from().path();
+    String to = Listing.freePath(files, target.bucket(), item.to().path());
+    var one =
+        item.from().folder()
+            ? new Selection(selection.folder(), List.of(), List.of(new Folder(source, path)))
+            : new Selection(selection.folder(), List.of(new ObjectKey(path)), List.of());
+    return Batch.all(files, one, false)
+        .flatMap(batch -> preview.unchanged(source, batch, _ -> {}).entries().stream())
+        .map(it ->
+            new Arrival(
+                destination(it, path, to), Optional.of(ObjectRef.current(source, it.key()))));
+  }
+
+  private static ObjectKey destination(Listed entry, String path, String to) {
+    return new ObjectKey(to + entry.key().value().substring(path.length()));
+  }
+
+  /// Copies the next batch of a selected item.
+  ///
+  /// @return the key after which the next batch begins, or empty if the item is done
+  private Optional<String> copy(Renamed item) {
+    String path = item.from().path();
+    String to = newPath.orElseGet(() -> Listing.freePath(files, target.bucket(), item.to().path()));
+    newPath = Optional.of(to);
+    if (!item.from().folder()) {
+      Optional<Listed> file = Listing.newest(files, source, path, false);
+      if (file.isEmpty() && !preview.isConfirmed()) {
+        throw NotFoundErrors.object(source, path);
+      }
+      file.ifPresentOrElse(
+          it -> copy(List.of(it), path, to), () -> preview.skip(new ObjectKey(path)));
+      return Optional.empty();
+    }
+    ListPage page =
+        files.list(
+            Listing.request(new Folder(source, path), "", false, after.orElse(""))
+                .limitedTo(Batch.ROWS));
+    copy(page.entries(), path, to);
+    return page.next().map(ListRequest.Cursor::key);
+  }
+
+  /// Copies entries, skipping destinations that changed after the cutoff. Someone may have saved a
+  /// file in the new folder since an earlier batch created it.
+  private void copy(List<Listed> entries, String path, String to) {
+    Batch batch = preview.unchanged(source, new Batch(entries, Map.of(), List.of()), preview::skip);
+    Set<ObjectKey> taken =
+        preview.changed(
+            target.bucket(), batch.entries().stream().map(it -> destination(it, path, to)));
+    taken.forEach(preview::skip);
+    count +=
+        batch
+            .filter(it -> !taken.contains(destination(it, path, to)))
+            .apply(entry -> {
+              files.copy(entry.in(source), target.bucket(), destination(entry, path, to));
+              return Optional.of(entry).filter(it -> !it.folderMarker());
+            })
+            .size();
+  }
+
+  /// Returns the fields that position the next request, or an empty map if the copy is complete.
+  private Map<String, String> position() {
+    Map<String, String> fields = new HashMap<>();
+    if (index < selection.size()) {
+      fields.put("target", Url.encode(target.path()));
+
+      fields.put("index", Integer.toString(index));
+
+      newPath.ifPresent(path -> fields.put("to", Url.encode(path)));
+      after.ifPresent(key -> fields.put("after", Url.encode(key)));
+    }
+    return fields;
+  }
+}

@@ -1,0 +1,110 @@
+package dev.millrace.console.frame;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Turns messages that were written for the command line into sentences for a page. [FailureText]
+/// uses it only for failures that it can't describe from their details.
+public final class MessageSentences {
+  /// Matches a command-line option or a quoted command.
+  private static final Pattern SYNTAX = Pattern.compile("(?<![^ '(])--[a-z]|'millrace [a-z]");
+
+  private static final Pattern COMMAND =
+      Pattern.compile("'millrace [a-z-]|'curl -u :|: millrace [a-z]");
+
+  /// An apostrophe within a word neither begins nor ends a quotation.
+  private static final Pattern QUOTATION = Pattern.compile("(?<!\\w)(['\"]).*?\\1(?!\\w)");
+
+  /// Matches a text up to its last clause boundary.
+  private static final Pattern CLAUSES =
+      Pattern.compile("(?s)(.+)(?:[:;.] | \\(|, (?:or|and|then|see) ).*");
+
+  private MessageSentences() {}
+
+  /// Removes advice that needs a terminal from a failure message, and keeps any advice before it.
+  /// An option is kept if it is the subject of the failure, part of a file name, or quoted.
+  public static String withoutTerminal(String message) {
+    int remedy = message.lastIndexOf(": ");
+    Matcher command = COMMAND.matcher(message);
+    Matcher option = SYNTAX.matcher(message);
+    int end =
+        command.find()
+            ? command.start()
+            : remedy > message.indexOf(": ")
+                    && option.find(remedy)
+                    && !isQuoted(message, option.start())
+                ? option.start()
+                : 0;
+    Matcher clauses = CLAUSES.matcher(message.substring(0, end));
+    return clauses.matches() ? withoutTerminal(clauses.group(1)) : message;
+  }
+
+  /// Rewrites a message of the form `what: why: what to do` with at most one colon, and with the
+  /// form's labels in place of options. For example, `job: inputs: none given: add one` becomes
+  /// `Inputs: none given. Add one`.
+  ///
+  /// @param atField whether it is shown at a field. The subject is then left out unless it quotes
+  ///   the user's input
+  static String sentences(String message, boolean atField) {
+    String labelled = OptionLabels.ofJob(message);
+    List<String> parts = new ArrayList<>(parts(withoutTerminal(labelled)));
+    int context = Math.clamp(parts(labelled).size() - 3L, 0, Math.max(0, parts.size() - 2));
+    parts.subList(0, context).clear();
+    if (parts.size() > 1) {
+      String subject = parts.removeFirst();
+      if (!atField || subject.contains("'")) {
+        parts.set(0, subject + ": " + parts.getFirst());
+      }
+    }
+    return parts.stream().map(MessageSentences::capitalized).collect(Collectors.joining(". "));
+  }
+
+  private static List<String> parts(String message) {
+    List<String> parts = new ArrayList<>();
+    int start = 0;
+    for (int i = message.indexOf(": "); i >= 0; i = message.indexOf(": ", i + 1)) {
+      if (!isQuoted(message, i)) {
+        parts.add(message.substring(start, i));
+        start = i + 2;
+      }
+    }
+    parts.add(message.substring(start));
+    return parts;
+  }
+
+  private static String capitalized(String text) {
+    return text.isEmpty() ? text : Character.toUpperCase(text.charAt(0)) + text.substring(1);
+  }
+
+  static boolean isQuoted(String message, int index) {
+    return QUOTATION
+        .matcher(message)
+        .results()
+        .anyMatch(it -> it.start() < index && index < it.end());
+  }
+
+  /// Truncates a message of the form `what: why: what to do` before the first part that mentions an
+  /// option or a command.
+  public static String withoutCommands(String message) {
+    Matcher syntax = SYNTAX.matcher(message);
+    if (!syntax.find()) {
+      return message;
+    }
+    String before = message.substring(0, syntax.start());
+    int part = before.lastIndexOf(": ");
+    return part > 0 ? before.substring(0, part) : before.replaceFirst("[ ,'(]+$", "");
+  }
+
+  /// Removes the commands from a message, and returns it as a capitalized sentence with a full
+  /// stop. A leading file name keeps its case.
+  public static String sentence(String message) {
+    String text = withoutCommands(message);
+    return (text.matches("(?s)[a-z]+ .*")
+            ? Character.toUpperCase(text.charAt(0)) + text.substring(1)
+            : text)
+        + (text.matches("(?s).*[.?]") ? "" : ".");
+  }
+}

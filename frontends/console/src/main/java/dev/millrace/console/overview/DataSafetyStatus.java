@@ -1,0 +1,139 @@
+package dev.millrace.console.overview;
+
+import dev.millrace.client.operation.HealthOperations.Health;
+import dev.millrace.console.admin.Machine;
+import dev.millrace.console.live.StoreState;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.LedgerReport;
+import dev.millrace.model.cluster.Redundancy;
+import java.util.List;
+import java.util.Optional;
+
+/// The Overview's verdict on whether the files are safe. It calls them safe only if they would
+/// survive the loss of a machine.
+///
+/// @param tone `ok`, `plain`, `warn` or `bad`
+/// @param rest the second half of the sentence, which is shown with less emphasis
+public record DataSafetyStatus(String tone, String sentence, String rest, String detail) {
+  private static final int NAMED_BUCKETS = 3;
+
+  public static DataSafetyStatus of(StoreState state) {
+    Health health = state.health();
+    if (state.cluster().isPresent()) {
+      return ofCluster(state, state.cluster().get());
+    }
+    if (state.machines().stream().mapToLong(Machine::damagedChunks).sum() > 0) {
+      return new DataSafetyStatus(
+          "bad",
+          "Some stored data is damaged,",
+          "and there is no second copy.",
+          "Undamaged files can still be read.");
+    }
+    Optional<Redundancy> copies = state.ledger().map(LedgerReport::redundancy);
+    if (copies.isPresent() && copies.get().lost() > 0) {
+      return new DataSafetyStatus(
+          "bad",
+          "Some files can’t be read.",
+          "",
+          versions(copies.get().lost()) + " no complete copy on the available disks.");
+    }
+    if (!health.healthy() && !health.copiesComplete() && state.machines().isEmpty()) {
+      return new DataSafetyStatus(
+          "warn",
+          "Millrace needs an administrator.",
+          "Your files may be at risk.",
+          "A machine or a disk needs attention, or copies are missing or still being counted. If this persists, contact your administrator.");
+    }
+    return complete(state, health.healthy());
+  }
+
+  public String icon() {
+    return switch (tone) {
+      case "ok" -> "check";
+      case "warn" -> "warning";
+      case "bad" -> "error";
+      default -> "info";
+    };
+  }
+
+  private static DataSafetyStatus ofCluster(StoreState state, ClusterStatus cluster) {
+    Redundancy copies = cluster.redundancy();
+    String repair = copies.repairing().active() > 0 ? " Millrace is making new copies." : "";
+    if (copies.lost() > 0) {
+      return new DataSafetyStatus(
+          "bad",
+          "Some files can’t be read.",
+          "",
+          versions(copies.lost()) + " no complete copy on the machines that are online.");
+    }
+    if (copies.atRisk() > 0) {
+      return new DataSafetyStatus(
+          "warn",
+          "Some files are at risk.",
+          "One more failure would lose them.",
+          versions(copies.atRisk()) + " no redundancy left." + repair);
+    }
+    if (copies.counting()) {
+      return new DataSafetyStatus(
+          "plain",
+          "Checking file copies…",
+          "",
+          "The status will appear once all machines have reported.");
+    }
+    if (copies.belowTarget() > 0) {
+      return new DataSafetyStatus(
+          "warn",
+          "Your files can be read,",
+          "but some copies are missing.",
+          versions(copies.belowTarget()) + " fewer copies than configured." + repair);
+    }
+    return complete(state, cluster.healthy());
+  }
+
+  /// Returns the verdict for the case in which every file has all the copies that its bucket
+  /// requires.
+  private static DataSafetyStatus complete(StoreState state, boolean healthy) {
+    if (state.health().domains() < 2) {
+      return new DataSafetyStatus(
+          healthy && !state.backup().onStoreDisk() ? "plain" : "warn",
+          "Your files are on one machine,",
+          healthy ? "with one copy of each." : "and it needs attention.",
+          "No damage has been detected. If the disk fails, " + afterFailure(state));
+    }
+    List<String> single = state.singleCopyBuckets();
+    if (!single.isEmpty()) {
+      String names = String.join(", ", single.subList(0, Math.min(NAMED_BUCKETS, single.size())));
+      return new DataSafetyStatus(
+          "plain",
+          "No copies are missing,",
+          "but some files have only one.",
+          "The storage policy keeps a single copy in %s%s. All other files can survive the loss of a machine."
+              .formatted(names, single.size() > NAMED_BUCKETS ? " and more" : ""));
+    }
+    return new DataSafetyStatus(
+        "ok",
+        healthy ? "Your files are safe." : "Your files are safe,",
+        healthy ? "" : "but something needs attention.",
+        "Every file is fully replicated and can survive the loss of a machine.");
+  }
+
+  private static String afterFailure(StoreState state) {
+    if (state.backup().onStoreDisk()) {
+      return "the files will be lost, because the backup is on the same disk. "
+          + (state.ledger().isPresent() ? "Back up to another disk." : "Ask your administrator.");
+    }
+    if (state.backupMillis().isPresent() && state.backup().separateMillis().isEmpty()) {
+      return "the files can be restored only if the backup is on another disk, which Millrace hasn’t been able to confirm.";
+    }
+    if (state.backupMillis().isPresent()) {
+      return "you can restore the files from the last backup, but later changes will be lost.";
+    }
+    return state.ledger().isPresent()
+        ? "the files will be lost. Set up a backup or add a second machine."
+        : "the files will be lost, because Millrace has no backup. Ask your administrator.";
+  }
+
+  private static String versions(long count) {
+    return count == 1 ? "1 file version has" : count + " file versions have";
+  }
+}

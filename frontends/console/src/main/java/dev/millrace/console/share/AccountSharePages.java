@@ -1,0 +1,86 @@
+package dev.millrace.console.share;
+
+import dev.millrace.client.Access;
+import dev.millrace.client.PublicLinks;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.LinkOperations;
+import dev.millrace.client.serve.VersionResponse;
+import dev.millrace.console.files.NaturalNameOrder;
+import dev.millrace.console.files.Selection;
+import dev.millrace.console.frame.Confirmation;
+import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.console.frame.Form;
+import dev.millrace.console.frame.Routes;
+import dev.millrace.model.KeyScope;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The pages for sharing files with another account: the share dialog, and the recipient's download
+/// and remove actions.
+public final class AccountSharePages {
+  private AccountSharePages() {}
+
+  public static void addTo(Routes routes, Access access) {
+    routes.post(
+        "/files/{bucket}/colleague-dialog",
+        request -> request.dialog("share/colleague", Selection.of(request)));
+    routes.post("/files/{bucket}/colleague", AccountSharePages::share);
+    routes.get(
+        "/received/{id}",
+        request -> {
+          PublicLinks.OpenLink link =
+              access.links().openReceived(request.caller(), request.path("id"));
+          new VersionResponse(request.exchange())
+              .named(link.about().name())
+              .send(choice -> link.open("", choice));
+        });
+    routes.get(
+        "/received/{id}/remove",
+        request ->
+            new Confirmation(
+                    "Remove your access?",
+                    "You will no longer be able to open these files. Your colleague keeps them.",
+                    request.exchange().path(),
+                    "Remove access")
+                .showDialog(request));
+    routes.post(
+        "/received/{id}/remove",
+        request -> {
+          request.call(LinkOperations.REVOKE_LINK, new LinkOperations.LinkId(request.path("id")));
+          request.done("Removed your access", "/files");
+        });
+  }
+
+  /// The accounts with which a selection can be shared.
+  public static List<LinkOperations.Colleague> colleagues(
+      ConsoleRequest request, Selection selection) {
+    var scope = new KeyScope(selection.folder().bucket(), selection.keys().getFirst());
+    return NaturalNameOrder.sorted(
+        request.call(LinkOperations.LIST_COLLEAGUES, scope).colleagues(),
+        LinkOperations.Colleague::name);
+  }
+
+  private static void share(ConsoleRequest request) {
+    Selection selection = Selection.of(request);
+    Form form = request.form();
+    String user = form.required("user").strip();
+    Set<Right> rights =
+        Stream.of(Right.WRITE, Right.DELETE)
+            .filter(right -> form.checked(right.word()))
+            .collect(Collectors.toSet());
+    for (String path : selection.paths()) {
+      user =
+          request
+              .call(
+                  LinkOperations.SHARE_WITH,
+                  new LinkOperations.ShareWith(selection.folder().bucket(), path, user, rights))
+              .recipient()
+              .orElseThrow();
+    }
+    request.done(
+        "Shared with " + request.formats().name(user),
+        selection.folder().bucket().system() ? "" : selection.folder().url());
+  }
+}

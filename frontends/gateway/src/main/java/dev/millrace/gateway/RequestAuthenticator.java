@@ -1,0 +1,44 @@
+package dev.millrace.gateway;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Access;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.api.BearerToken;
+import dev.millrace.http.Exchange;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Authenticates requests. The caller is either the holder of the home's token, or an account
+/// identified by a bearer token or a session cookie.
+final class RequestAuthenticator {
+  private static final String BEARER = "bearer ";
+
+  private final Supplier<BearerToken> homeToken;
+  private final Access access;
+
+  RequestAuthenticator(Supplier<BearerToken> homeToken, Access access) {
+    this.homeToken = homeToken;
+    this.access = access;
+  }
+
+  /// Returns the authenticated caller of a request.
+  ///
+  /// @throws MillraceException UNAUTHENTICATED
+  Caller of(Exchange exchange) {
+    Optional<String> header = exchange.header("Authorization");
+    if (header.filter(homeToken.get()::shownBy).isPresent()) {
+      return Caller.HOME.from(exchange.clientAddress());
+    }
+    Optional<String> token =
+        header
+            .filter(it -> it.toLowerCase(Locale.ROOT).startsWith(BEARER))
+            .map(it -> it.substring(BEARER.length()));
+    if (header.isEmpty() && exchange.confidential()) {
+      token = exchange.cookie(Access.SESSION_COOKIE);
+    }
+    return exchange.confidential()
+        ? access.authenticateConfidential(token.orElse(""), exchange.clientAddress())
+        : access.authenticate(token.orElse(""), exchange.clientAddress());
+  }
+}

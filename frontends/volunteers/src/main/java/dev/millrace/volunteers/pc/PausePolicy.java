@@ -1,0 +1,65 @@
+package dev.millrace.volunteers.pc;
+
+import dev.millrace.model.VolunteerLimits;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/// Decides when a volunteer pauses, which means handing back its tasks and accepting no new ones.
+/// Not thread-safe. All times are nanoseconds from the same monotonic clock.
+final class PausePolicy {
+  /// The time over which the load of other programs is averaged.
+  static final long LOAD_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /// The PC is in use when other programs take more cores than this.
+  private static final double IDLE_CORES = 0.5;
+
+  /// How long a pause continues after the PC was last in use or short of memory.
+  static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /// The fraction of the memory limit at which tasks are handed back.
+  private static final double MEMORY_SHARE = 0.9;
+
+  static final String MEMORY = "its memory is nearly used up";
+
+  private final VolunteerLimits limits;
+  private Usage before;
+  private long beforeNanos;
+  private long inUseUntilNanos;
+  private long fullUntilNanos;
+  private boolean loadKnown;
+
+  PausePolicy(VolunteerLimits limits, Usage first, long now) {
+    this.limits = limits;
+    this.before = first;
+    this.beforeNanos = now;
+    this.inUseUntilNanos = now;
+    this.fullUntilNanos = now;
+  }
+
+  /// Takes a new measurement into account, and returns the reason to pause, if any.
+  Optional<String> step(Usage usage, long now) {
+    if (now - beforeNanos >= LOAD_NANOS) {
+      long others =
+          usage.allCpuNanos() - before.allCpuNanos() - (usage.ownCpuNanos() - before.ownCpuNanos());
+      if (others > IDLE_CORES * (now - beforeNanos)) {
+        inUseUntilNanos = now + QUIET_NANOS;
+      }
+      loadKnown = usage.allCpuNanos() > 0;
+      before = usage;
+      beforeNanos = now;
+    }
+    if (usage.residentBytes() > MEMORY_SHARE * limits.memoryBytes()) {
+      fullUntilNanos = now + QUIET_NANOS;
+    }
+    if (!limits.allows(usage.hour())) {
+      return Optional.of("it is outside the hours " + limits.hours().orElseThrow());
+    }
+    if (limits.onlyWhenIdle() && !loadKnown) {
+      return Optional.of("checking whether the PC is idle");
+    }
+    if (limits.onlyWhenIdle() && now - inUseUntilNanos < 0) {
+      return Optional.of("the PC is in use");
+    }
+    return now - fullUntilNanos < 0 ? Optional.of(MEMORY) : Optional.empty();
+  }
+}

@@ -1,0 +1,284 @@
+package dev.millrace.analysis.clock;
+
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.Quantity;
+import dev.millrace.analysis.template.Units;
+import dev.millrace.tables.AmbiguousFileException;
+import dev.millrace.tables.CsvWriter;
+import dev.millrace.tables.DateOrder;
+import dev.millrace.tables.DateText;
+import dev.millrace.tables.FormatQuestion;
+import dev.millrace.tables.Occurrences;
+import dev.millrace.tables.TimeFormat;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Infers the format of a table's time column from its cells. Not thread-safe.
+public final class TimeFormatDetector {
+  /// Matches a spreadsheet serial date between 1982 and 2064 that includes a time of day.
+  private static final Pattern SPREADSHEET_DAY = Pattern.compile("[345]\\d{4}[.,]\\d{4,}");
+
+  /// Matches a date such as `20270314080000`.
+  private static final Pattern COMPACT_DATE =
+      Pattern.compile(
+          "(?:19|20)\\d\\d(?:0[1-9]|1[0-2])(?:0[1-9]|[12]\\d|3[01])(?:[012]\\d(?:[0-5]\\d(?:[0-5]\\d(?:\\d{3})?)?)?)?");
+
+  private static final String COMPACT_PATTERN = "yyyyMMddHHmmssSSS";
+
+  /// Matches a unit that says that the clock counts ticks, but not how long a tick is.
+  private static final Pattern UNKNOWN_TICK =
+      Pattern.compile("(?i).*(?:tick|count|frame|cycle|sample|jiff|\\d ?k?hz|/ ?\\d).*");
+
+  private static final int MAX_NUMBERS = 2000;
+  private static final List<TimeFormat> UNITS =
+      List.of(
+          TimeFormat.SECONDS,
+          TimeFormat.MINUTES,
+          TimeFormat.HOURS,
+          TimeFormat.MILLISECONDS,
+          TimeFormat.MICROSECONDS,
+          TimeFormat.NANOSECONDS);
+
+  private final String file;
+  private final DateOrder order = new DateOrder();
+  private final Occurrences numbers = new Occurrences();
+  private final Occurrences spreadsheetDays = new Occurrences();
+  private final Occurrences compactDates = new Occurrences();
+  private final Occurrences twoParts = new Occurrences();
+  private final Set<Integer> fractionDigits = new HashSet<>();
+  private final List<Double> values = new ArrayList<>();
+  private Optional<TimeFormat> unitInCells = Optional.empty();
+  private long dates;
+  private long timesOfDay;
+  private long stopwatch;
+
+  /// Information from the rest of the table that helps to interpret its times.
+  ///
+  /// @param unit the unit as written in the header, or empty
+  /// @param plainName whether the column has a name such as `time`, which usually counts seconds
+  /// @param waves whether any column is named like a waveform, which needs 50 or more samples per
+  ///   second
+  /// @param perSecond the sampling rate that the title or the template states
+  /// @param tickSeconds the length of the unit, if the header states a fraction of a second
+  public record Hints(
+      String unit,
+      boolean plainName,
+      boolean waves,
+      OptionalDouble perSecond,
+      Optional<Double> tickSeconds) {}
+
+  public TimeFormatDetector(String file) {
+    this.file = file;
+  }
+
+  /// Whether all fractions after a colon have the same length of one or two digits. Such fractions
+  /// are tenths or hundredths of a second, and any others are milliseconds.
+  public boolean hasDecimalsAfterColon() {
+    return fractionDigits.size() == 1 && !fractionDigits.contains(3);
+  }
+
+  public void add(long line, String text) {
+    Matcher fraction = TimeParser.FRACTION_AFTER_COLON.matcher(text);
+    if (fraction.find()) {
+      fractionDigits.add(fraction.group(2).length());
+    }
+    Optional<Quantity> number = Quantity.of(text);
+    if (number.isPresent()) {
+      addNumber(line, text, number.get());
+      return;
+    }
+    boolean minutes = DateText.minutesAndSeconds(text) >= 0;
+    if (minutes) {
+      twoParts.add(line, text);
+    }
+    DateText date = DateText.parse(text);
+    if (date != null) {
+      dates++;
+      order.add(line, text, date);
+    } else if (DateText.timeOfDay(text) >= 0) {
+      timesOfDay++;
+    } else if (minutes) {
+      stopwatch++;
+    }
+  }
+
+  private void addNumber(long line, String text, Quantity number) {
+    numbers.add(line, text);
+    unitInCells = unitInCells.or(() -> Units.ofTime(number.unit()));
+    if (COMPACT_DATE.matcher(text).matches()) {
+      compactDates.add(line, text);
+    } else if (SPREADSHEET_DAY.matcher(text).matches()) {
+      spreadsheetDays.add(line, text);
+    }
+    if (values.size() < MAX_NUMBERS) {
+      values.add(number.value());
+    }
+  }
+
+  /// Whether enough rows have been seen to determine the format.
+  public boolean settled() {
+    return order.settled();
+  }
+
+  /// Whether a format that the user stated is applicable to these times. A date order does not
+  /// apply to a file without dates, and a unit does not apply to a file without numeric times.
+  public boolean appliesToTimes(String format) {
+    if (format.matches("(?:day|month|year)-first")) {
+      return hasDates();
+    }
+    return numbers.count() > 0
+        || TimeFormat.of(format).filter(named -> named.unitMicros() > 0).isEmpty();
+  }
+
+  /// Warns if the stated unit contradicts the header, which can happen when an answer was meant for
+  /// another file.
+  public void check(TimeFormat stated, String unit, Consumer<String> warnings) {
+    Units.ofTime(unit)
+        .filter(written -> stated.unitMicros() > 0 && written.unitMicros() != stated.unitMicros())
+        .ifPresent(written ->
+            warnings.accept(
+                "the time is read as %s, although the header says %s: --answer FILE:clock.format=VALUE answers for one file alone"
+                    .formatted(stated.word(), written.word())));
+  }
+
+  private boolean hasDates() {
+    return dates >= Math.max(numbers.count(), timesOfDay + stopwatch);
+  }
+
+  /// Decides the format, and returns the name of a [TimeFormat] or a date pattern.
+  ///
+  /// @param warnings receives any assumptions that were made
+  /// @throws AmbiguousFileException if the times can be read in several ways
+  public String format(Hints hints, Consumer<String> warnings) {
+    if (hasDates()) {
+      return order.decide(file, warnings).word();
+    }
+    if (timesOfDay + stopwatch > numbers.count()) {
+      return withColons(Column.fold(hints.unit())).word();
+    }
+    Optional<TimeFormat> unit = unitInCells.or(() -> Units.ofTime(hints.unit()));
+    double middle = values.stream().sorted().toList().get(values.size() / 2);
+    if (unit.isEmpty() && hints.tickSeconds().isPresent()) {
+      double seconds = middle * hints.tickSeconds().get();
+      return (seconds >= 1e9 && seconds < 1e10 ? TimeFormat.EPOCH_SECONDS : TimeFormat.SECONDS)
+          .word();
+    }
+    // Numbers are treated as Unix time if they would fall in the years 2001 to 2286.
+    Optional<TimeFormat> epoch =
+        Stream.of(TimeFormat.values())
+            .filter(format -> format.kind() == TimeFormat.Kind.EPOCH)
+            .filter(format -> unit.isEmpty() || unit.get().unitMicros() == format.unitMicros())
+            .filter(format ->
+                middle * format.unitMicros()
+                        >= (format == TimeFormat.EPOCH_MILLISECONDS ? 1e14 : 1e15)
+                    && middle * format.unitMicros() < 1e16)
+            .findFirst();
+    if (compactDates.count() * 10 > numbers.count() * 9 && unit.isEmpty()) {
+      return compactDate(epoch.orElse(TimeFormat.SECONDS));
+    }
+    if (unit.isEmpty() && epoch.isPresent() && UNKNOWN_TICK.matcher(hints.unit()).matches()) {
+      warnings.accept(
+          "the time unit '%s' is not known, so the time is read as %s: state the unit in the header, as in 'time [s/256]'"
+              .formatted(hints.unit(), epoch.get().word()));
+    }
+    return epoch.or(() -> unit).orElseGet(() -> withoutUnit(hints, warnings)).word();
+  }
+
+  /// Distinguishes a time of day from a stopwatch time in minutes and seconds. A stopwatch starts
+  /// near 0:00, whereas a wall clock rarely does.
+  private TimeFormat withColons(String unit) {
+    boolean mostlyTwo = twoParts.count() * 2 > timesOfDay + stopwatch;
+    if (stopwatch > timesOfDay || (mostlyTwo && unit.matches("m+s+|minsec"))) {
+      return TimeFormat.MINUTES_AND_SECONDS;
+    }
+    if (!mostlyTwo || unit.matches("h+m+") || !twoParts.first().matches("0?0:.*")) {
+      return TimeFormat.TIME_OF_DAY;
+    }
+    throw ask(
+        twoParts.place() + ": the time may count hours or minutes",
+        List.of(
+            new FormatQuestion.Choice(TimeFormat.TIME_OF_DAY.word(), "hours and minutes"),
+            new FormatQuestion.Choice(
+                TimeFormat.MINUTES_AND_SECONDS.word(), "minutes and seconds")));
+  }
+
+  /// Returns the pattern of a date that is written as a single number. If it includes minutes, no
+  /// question is needed: as a Unix time, it would be before 1977 or after 2500.
+  private String compactDate(TimeFormat asNumber) {
+    String pattern = COMPACT_PATTERN.substring(0, compactDates.first().length());
+    if (pattern.contains("mm")) {
+      return pattern;
+    }
+    throw ask(
+        compactDates.place() + ": the time may be a date without separators",
+        List.of(
+            new FormatQuestion.Choice(pattern, "it is a date"),
+            new FormatQuestion.Choice(asNumber.word(), "it counts seconds")));
+  }
+
+  private TimeFormat withoutUnit(Hints hints, Consumer<String> warnings) {
+    if (IntStream.range(1, values.size()).filter(i -> values.get(i) < values.get(i - 1)).count() * 4
+        > values.size()) {
+      values.sort(null);
+    }
+    double[] steps =
+        IntStream.range(1, values.size())
+            .mapToDouble(i -> Math.abs(values.get(i) - values.get(i - 1)))
+            .filter(step -> step > 0)
+            .sorted()
+            .toArray();
+    double step = steps.length == 0 ? 1 : steps[steps.length / 2];
+    if (step == 1
+        && steps.length * 2 > values.size()
+        && (hints.waves() || hints.perSecond().isPresent())) {
+      return TimeFormat.SAMPLES;
+    }
+    if (spreadsheetDays.count() * 4 > numbers.count()) {
+      throw ask(
+          spreadsheetDays.place() + ": the time may be a date that a spreadsheet saved as a number",
+          List.of(
+              new FormatQuestion.Choice("spreadsheet-days", "it counts days since 1900"),
+              new FormatQuestion.Choice("seconds", "it counts seconds")));
+    }
+    double rowsPerStep = (double) values.size() / (steps.length + 1);
+    Optional<TimeFormat> byRate =
+        UNITS.stream()
+            .filter(unit -> {
+              double rate = rowsPerStep * 1e6 / (step * unit.unitMicros());
+              return hints.perSecond().isPresent()
+                  ? Math.abs(rate / hints.perSecond().getAsDouble() - 1) < 0.2
+                  : (hints.waves() || step < 0.021) && rate >= 48 && rate <= 20_000;
+            })
+            .findFirst();
+    boolean oddForSeconds = step > 200 && (step % 60 != 0 || step % 1000 == 0);
+    if (byRate.isEmpty() && (!hints.plainName() || oddForSeconds)) {
+      throw ask(
+          numbers.place() + ", and the time has no unit",
+          UNITS.stream()
+              .filter(unit -> step * unit.unitMicros() >= 50)
+              .map(unit ->
+                  new FormatQuestion.Choice(
+                      unit.word(),
+                      "rows are %s %s apart"
+                          .formatted(CsvWriter.plain(Math.rint(step * 1e6) / 1e6), unit.word())))
+              .toList());
+    }
+    TimeFormat unit = byRate.orElse(TimeFormat.SECONDS);
+    warnings.accept(
+        "the time has no unit, and is read as " + unit.word() + ": clock.format can say otherwise");
+    return unit;
+  }
+
+  private AmbiguousFileException ask(String question, List<FormatQuestion.Choice> choices) {
+    return new AmbiguousFileException(file, new FormatQuestion("clock.format", question, choices));
+  }
+}

@@ -1,0 +1,133 @@
+package dev.millrace.analysis.cohort;
+
+import dev.millrace.analysis.report.RecordingClock;
+import dev.millrace.analysis.report.Report;
+import dev.millrace.client.operation.CohortOperations.Assessment;
+import dev.millrace.tables.CsvWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Formats the times and numbers of one recording for the text of findings.
+public final class FindingFormatter {
+  private static final Pattern CLOCK =
+      Pattern.compile("(?:(\\d{4}-\\d\\d-\\d\\d)T)?(\\d\\d:\\d\\d).*");
+  private static final double DAY_SECONDS = 86_400;
+  private static final int MAX_NAMED = 10;
+
+  private final RecordingClock clock;
+  private final boolean withDate;
+
+  /// @param seconds the length of the recording. If it exceeds a day, times include their date
+  public FindingFormatter(RecordingClock clock, double seconds) {
+    this.clock = clock;
+    this.withDate = seconds > DAY_SECONDS;
+  }
+
+  /// A length such as `3.6 s`, `12 min` or `6 h 02 min`.
+  public static String duration(double seconds) {
+    long whole = Math.round(seconds);
+    long minutes = Math.round(seconds / 60);
+    if (whole < 60) {
+      return (whole < 10 ? number(seconds) : Long.toString(whole)) + " s";
+    }
+    if (minutes < 10 && whole % 60 != 0) {
+      return String.format(Locale.ROOT, "%d min %02d s", whole / 60, whole % 60);
+    }
+    return minutes < 60
+        ? minutes + " min"
+        : String.format(Locale.ROOT, "%d h %02d min", minutes / 60, minutes % 60);
+  }
+
+  /// A number with at most one decimal.
+  public static String number(double value) {
+    return CsvWriter.plain(Math.rint(value * 10) / 10);
+  }
+
+  static String percent(double share) {
+    return Math.round(100 * share) + " %";
+  }
+
+  /// The time of a value, such as `at 03:14`, or `at 12 min` without a clock.
+  public String at(Report.Point point) {
+    Matcher time = CLOCK.matcher(clock.rewrite(point.time()));
+    if (!time.matches()) {
+      return "at " + (point.seconds() < 0 ? "-" : "") + duration(Math.abs(point.seconds()));
+    }
+    return "at "
+        + time.group(2)
+        + (time.group().endsWith("Z") ? " UTC" : "")
+        + (withDate && time.group(1) != null ? " on " + time.group(1) : "");
+  }
+
+  /// An episode, such as `SpO2 under 90 for 12 min; lowest 62 at 03:14`.
+  public String episode(String sign, Report.Episode episode) {
+    return beyond(sign, episode.low(), episode.limit(), episode.seconds())
+        + extreme(episode.low(), episode.worst());
+  }
+
+  /// Returns a text such as `for 14 min, beginning at 03:14`.
+  String stretch(Report.Stretch stretch) {
+    return (stretch.untilEnd() ? "for the last " : "for ")
+        + duration(stretch.seconds())
+        + ", beginning "
+        + at(stretch.from());
+  }
+
+  /// Returns a text such as `"APN" at 03:14`.
+  String quote(Report.Quote quote) {
+    return "\"" + quote.text() + "\" " + at(quote.first());
+  }
+
+  static String beyond(String sign, boolean low, double limit, double seconds) {
+    return sign
+        + (low ? " under " : " over ")
+        + CsvWriter.plain(limit)
+        + (seconds > 0 ? " for " + duration(seconds) : "");
+  }
+
+  String extreme(boolean low, Report.Point point) {
+    return (low ? "; lowest " : "; highest ")
+        + CsvWriter.plain(Math.rint(point.value() * 100) / 100)
+        + " "
+        + at(point);
+  }
+
+  /// Joins names as in a sentence: `HR, RESP and SpO2`.
+  static String list(List<String> names) {
+    return names.size() == 1
+        ? names.getFirst()
+        : String.join(", ", names.subList(0, names.size() - 1)) + " and " + names.getLast();
+  }
+
+  /// The sentence that proposes another template, if the report has one.
+  public static Optional<String> proposal(Report report) {
+    return report
+        .proposedTemplate()
+        .map(name ->
+            "the template '%s' was used, and '%s' may fit these data better"
+                .formatted(report.template(), name));
+  }
+
+  /// Sentences that name what was checked, and what was not.
+  public static String scope(Assessment assessment) {
+    return (named("Checked", assessment.checked()) + named("Not checked", assessment.notChecked()))
+        .strip();
+  }
+
+  private static String named(String label, List<String> names) {
+    return names.isEmpty() ? "" : label + ": " + String.join(", ", shortened(names)) + ". ";
+  }
+
+  /// Truncates a long list of names, replacing the rest with their count.
+  static List<String> shortened(List<String> names) {
+    return names.size() <= MAX_NAMED
+        ? names
+        : Stream.concat(
+                names.stream().limit(MAX_NAMED), Stream.of((names.size() - MAX_NAMED) + " more"))
+            .toList();
+  }
+}

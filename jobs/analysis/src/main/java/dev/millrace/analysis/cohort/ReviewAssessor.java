@@ -1,0 +1,344 @@
+package dev.millrace.analysis.cohort;
+
+import dev.millrace.analysis.ecg.EcgWarnings;
+import dev.millrace.analysis.report.EcgSummary;
+import dev.millrace.analysis.report.RecordingClock;
+import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.report.Warning;
+import dev.millrace.analysis.template.BuiltIn;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.analysis.vitals.ArterialWave;
+import dev.millrace.client.operation.CohortOperations.Assessment;
+import dev.millrace.client.operation.CohortOperations.Assessment.Outcome;
+import dev.millrace.client.operation.CohortOperations.Finding;
+import dev.millrace.client.operation.CohortOperations.Severity;
+import dev.millrace.client.operation.CohortOperations.Sparkline;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Collects the findings for one person and decides whether the result needs review. This is not a
+/// clinical alarm.
+///
+/// Any finding that is more than mild means that the result needs review. Otherwise, any obstacle,
+/// such as poor data, means that the result could not be judged. The outcome "nothing stands out"
+/// is possible only if at least one vital sign was checked.
+final class ReviewAssessor {
+  /// The minimum fraction of the recording for which a vital sign or an ECG must be usable.
+  static final double MIN_COVERAGE = 0.8;
+
+  /// The maximum weight, which is reserved for a possible cardiac arrest. Other findings weigh up
+  /// to 1.
+  static final double MAX_WEIGHT = 1.9;
+
+  // A priority is one of these ranks, plus a weight for how much of the recording is affected.
+  private static final double SEVERE = 10;
+  private static final double MODERATE = 8;
+  static final double FAILURE = 7;
+  private static final double POOR_DATA = 3;
+  private static final double WARNING = 1;
+
+  private static final double MAX_REJECTED = 0.05;
+  private static final int MAX_REASONS = 10;
+
+  private record Ranked<T>(double priority, T what) {}
+
+  final FindingFormatter words;
+  final Template.Setting setting;
+  private final List<Ranked<Finding>> findings = new ArrayList<>();
+  private final List<Ranked<String>> obstacles = new ArrayList<>();
+  private final List<String> checked = new ArrayList<>();
+  private final List<String> tooShort = new ArrayList<>();
+  private List<String> unchecked = List.of();
+  private Optional<Sparkline> sparkline = Optional.empty();
+  private Optional<String> assumption = Optional.empty();
+  private double leastCoverage = 1;
+  private Optional<String> worstEpisode = Optional.empty();
+
+  private ReviewAssessor(FindingFormatter words, Template.Setting setting) {
+    this.setting = setting;
+    this.words = words;
+  }
+
+  static ReviewAssessor of(Report report, Optional<Report.Person> person, boolean stale) {
+    double seconds =
+        person
+            .flatMap(Report.Person::seconds)
+            .or(() -> report.ecg().flatMap(EcgSummary::quality).map(EcgSummary.Quality::seconds))
+            .orElse(0.0);
+    var assessor =
+        new ReviewAssessor(
+            new FindingFormatter(RecordingClock.of(report.start()), seconds),
+            report.setting().orElse(Template.Setting.WARD));
+    if (report.failure().isPresent()) {
+      assessor.obstacles.add(
+          new Ranked<>(
+              FAILURE, report.doubts().isEmpty() ? report.failure().get() : "a question is open"));
+    } else {
+      person.ifPresent(assessor::assess);
+      report.ecg().ifPresent(ecg -> new EcgChecks(assessor).assess(ecg));
+      assessor.assess(report, person);
+      report
+          .script()
+          .ifPresent(script -> ScriptFindings.assess(assessor, script.of(person), stale));
+    }
+    assessor.findings.sort(Comparator.comparingDouble(one -> -one.priority()));
+    assessor.obstacles.sort(Comparator.comparingDouble(one -> -one.priority()));
+    person.ifPresent(assessor::noteSupplies);
+    assessor.unchecked = assessor.unchecked(report, person);
+    // Only mild findings can remain for a sign that has too few values to be checked.
+    assessor.findings.removeIf(one -> assessor.unchecked.contains(one.what().sign()));
+    assessor.sparkline = assessor.sparkline(report, person);
+    return assessor;
+  }
+
+  /// Records a finding.
+  ///
+  /// @param weight from 0 to [#MAX_WEIGHT]; it orders findings of the same severity
+  void addFinding(
+      Severity severity, double weight, String sign, String text, Optional<Report.Point> place) {
+    double rank =
+        switch (severity) {
+          case SEVERE -> SEVERE;
+          case MODERATE -> MODERATE;
+          case MILD -> -1;
+        };
+    findings.add(
+        new Ranked<>(
+            rank + Math.clamp(weight, 0, severity == Severity.SEVERE ? MAX_WEIGHT : 1),
+            new Finding(severity, sign, text, place.map(Report.Point::seconds))));
+  }
+
+  /// Notes that a share of the data can't be judged.
+  void addDataProblem(double share, String text) {
+    obstacles.add(new Ranked<>(POOR_DATA + Math.clamp(share, 0, 1), text));
+  }
+
+  /// Notes an assumption that the headline must state if nothing stands out.
+  void assume(String text) {
+    assumption = Optional.of(text);
+  }
+
+  /// Records that a vital sign had enough values to be checked.
+  void checked(String sign, double coverage) {
+    checked.add(sign);
+    leastCoverage = Math.min(leastCoverage, coverage);
+  }
+
+  /// Records why a vital sign was not checked. This becomes an obstacle only if no other sign was
+  /// checked.
+  void tooShort(String text) {
+    tooShort.add(text);
+  }
+
+  /// Whether a finding so far has at least this severity.
+  boolean has(Severity severity) {
+    return findings.stream().anyMatch(one -> one.what().severity().compareTo(severity) >= 0);
+  }
+
+  double priority() {
+    return Stream.concat(findings.stream(), obstacles.stream())
+        .mapToDouble(Ranked::priority)
+        .reduce(0, Math::max);
+  }
+
+  List<String> reasons() {
+    Stream<String> found =
+        findings.stream()
+            .map(Ranked::what)
+            .filter(one -> one.severity() != Severity.MILD)
+            .map(Finding::text);
+    return Stream.concat(found, obstacles.stream().map(Ranked::what))
+        .distinct()
+        .limit(MAX_REASONS)
+        .toList();
+  }
+
+  Assessment assessment() {
+    Outcome outcome =
+        priority() >= MODERATE
+            ? Outcome.NEEDS_LOOK
+            : obstacles.isEmpty() ? Outcome.NOTHING_STANDS_OUT : Outcome.NOT_JUDGED;
+    String headline =
+        switch (outcome) {
+          case NEEDS_LOOK -> reasons().getFirst();
+          case NOT_JUDGED -> "Could not be judged: " + reasons().getFirst();
+          case NOTHING_STANDS_OUT ->
+              "Nothing stands out in "
+                  + FindingFormatter.list(checked)
+                  + (leastCoverage < 0.95
+                      ? ", with values for at least %s of the time"
+                          .formatted(FindingFormatter.percent(leastCoverage))
+                      : "")
+                  + assumption.map(text -> "; " + text).orElse("")
+                  + (unchecked.isEmpty()
+                      ? ""
+                      : "; not checked: "
+                          + FindingFormatter.list(FindingFormatter.shortened(unchecked)));
+        };
+    return new Assessment(
+        outcome,
+        headline,
+        findings.stream().map(Ranked::what).limit(MAX_REASONS).toList(),
+        obstacles.stream().map(Ranked::what).distinct().limit(MAX_REASONS).toList(),
+        List.copyOf(checked),
+        worstEpisode,
+        unchecked,
+        sparkline);
+  }
+
+  private Optional<Sparkline> sparkline(Report report, Optional<Report.Person> person) {
+    Map<String, Report.Sign> signs =
+        new LinkedHashMap<>(person.map(Report.Person::signs).orElse(Map.of()));
+    report.ecg().flatMap(EcgSummary::rate).ifPresent(rate -> signs.put(Summaries.ECG, rate));
+    return Stream.concat(findings.stream().map(one -> one.what().sign()), signs.keySet().stream())
+        .flatMap(name -> Stream.ofNullable(signs.get(name)))
+        .flatMap(sign -> sign.sparkline().stream())
+        .findFirst();
+  }
+
+  /// Adds the oxygen supply to the checked signs. It isn't enough for a judgement by itself, so it
+  /// is added only if another sign was checked.
+  private void noteSupplies(Report.Person person) {
+    if (!checked.isEmpty()) {
+      person.supplies().stream()
+          .filter(name ->
+              Stream.ofNullable(person.signs().get(name))
+                  .anyMatch(sign -> sign.values().count() > 0))
+          .filter(name -> !checked.contains(name))
+          .forEach(checked::add);
+    }
+  }
+
+  /// Returns the columns, waveforms and notes that have values but were not checked.
+  private List<String> unchecked(Report report, Optional<Report.Person> person) {
+    boolean scored =
+        checked.contains(Summaries.NEWS2)
+            || findings.stream().anyMatch(one -> one.what().sign().equals(Summaries.NEWS2));
+    Map<String, Report.Sign> signs = person.map(Report.Person::signs).orElse(Map.of());
+    Set<String> names = new LinkedHashSet<>();
+    signs.forEach((name, sign) -> {
+      if (sign.values().count() > 0
+          && (!scored || BuiltIn.STANDARD.column(name).flatMap(Column::news2).isEmpty())) {
+        names.add(name);
+      }
+    });
+    report.charts().stream()
+        .filter(chart -> chart.person().isEmpty())
+        .map(Report.Chart::channel)
+        .filter(name -> report.channels().containsKey(name) && !signs.containsKey(name))
+        .forEach(names::add);
+    person.ifPresent(one -> {
+      names.addAll(one.notes());
+      one.supplies().forEach(names::remove);
+      one.together().ifPresent(found -> found.signs().forEach(names::remove));
+    });
+    names.removeIf(
+        name -> checked.contains(name) || signs.containsKey(ArterialWave.signName(name, "Sys")));
+    findings.stream()
+        .map(Ranked::what)
+        .filter(one -> one.severity() != Severity.MILD)
+        .forEach(one -> names.remove(one.sign()));
+    report
+        .ecg()
+        .flatMap(EcgSummary::quality)
+        .ifPresent(ecg -> names.removeAll(ecg.leads().keySet()));
+    return List.copyOf(names);
+  }
+
+  private void assess(Report.Person person) {
+    new VitalSignChecks(this, person).assess();
+
+    worstEpisode =
+        person.signs().entrySet().stream()
+            .flatMap(sign ->
+                sign.getValue().worstEpisodes().stream()
+                    .map(episode -> Map.entry(sign.getKey(), episode)))
+            .min(Map.Entry.comparingByValue(Report.Episode.WORST_FIRST))
+            .map(worst -> words.episode(worst.getKey(), worst.getValue()));
+  }
+
+  private void assess(Report report, Optional<Report.Person> person) {
+    double rejected = (double) report.rejected() / report.rowsIn();
+    if (rejected >= MAX_REJECTED) {
+      addDataProblem(rejected, FindingFormatter.percent(rejected) + " of the rows were rejected");
+    }
+    judgeSetAside(report, person);
+    if (checked.isEmpty()) {
+      tooShort.stream().limit(1).forEach(text -> addDataProblem(0, text));
+    }
+    boolean scored =
+        person.flatMap(Report.Person::news2).flatMap(Report.Scores::highest).isPresent();
+    for (String warning : report.warnings()) {
+      boolean judged =
+          switch (code(report, warning)) {
+            case Warning.COUNTED, Warning.INFERRED, Warning.TOO_MANY_CHARTS, Warning.ECG_FIGURES ->
+                true;
+            // Most devices export some column that has no rules. This matters only if no vital sign
+            // has any.
+            case Warning.NO_RULES -> !(checked.isEmpty() && tooShort.isEmpty());
+            case Warning.NO_NEWS2_ROUND -> scored;
+            default -> false;
+          };
+      if (!judged) {
+        obstacles.add(new Ranked<>(WARNING, withoutRemedy(warning)));
+      }
+    }
+    if (Summaries.isOutdated(report)) {
+      obstacles.add(
+          new Ranked<>(WARNING + 1, "an earlier version with fewer checks has analysed it"));
+    }
+    if (checked.isEmpty() && obstacles.isEmpty()) {
+      addDataProblem(0, "it has no sign with limits and enough values");
+    }
+  }
+
+  /// The code of a warning. Reports of releases up to 0.6.0 have only its text.
+  private static String code(Report report, String warning) {
+    return report.warningInfo().stream()
+        .filter(info -> info.text().equals(warning))
+        .map(Warning::code)
+        .findFirst()
+        .orElseGet(() ->
+            report.ecg().filter(ecg -> EcgWarnings.describes(ecg, warning)).isPresent()
+                ? Warning.ECG_FIGURES
+                : Warning.codeOf(warning));
+  }
+
+  /// Reports rejected rows that have abnormal values. A row that names no known person counts for
+  /// everyone.
+  private void judgeSetAside(Report report, Optional<Report.Person> person) {
+    String name = person.map(Report.Person::name).orElse("");
+    report.setAside().stream()
+        .filter(rows -> rows.person().isEmpty() || rows.person().equals(name))
+        .forEach(rows ->
+            addDataProblem(
+                1,
+                (rows.rows() == 1
+                        ? "a rejected row has "
+                        : rows.rows() + " rejected rows have abnormal values, first ")
+                    + rows.values()
+                    + " in line "
+                    + rows.line()));
+    if (report.rejected() > 0
+        && report.ecg().stream()
+            .flatMap(ecg -> ecg.noSignal().stream())
+            .anyMatch(gap ->
+                gap.reason().equals("missing") && gap.toSeconds() - gap.fromSeconds() >= 1)) {
+      addDataProblem(0, "rows were rejected, and the ECG has a gap that may hide a finding");
+    }
+  }
+
+  /// Removes the advice from the end of a warning, unless the text before it only names a location.
+  private static String withoutRemedy(String warning) {
+    String start = warning.substring(0, Math.max(0, warning.lastIndexOf(": ")));
+    return !warning.endsWith(")") && start.split(" ", -1).length > 4 ? start : warning;
+  }
+}

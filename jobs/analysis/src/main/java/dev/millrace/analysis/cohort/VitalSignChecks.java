@@ -1,0 +1,328 @@
+package dev.millrace.analysis.cohort;
+
+import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.report.Report.Burden;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.analysis.vitals.ChartedTexts;
+import dev.millrace.client.operation.CohortOperations.Severity;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Derives findings from the vital signs of one person. `docs/analysis-cohort.md` gives the source
+/// of each threshold.
+final class VitalSignChecks {
+  /// The oxygen flow, in litres per minute, at which a result needs review.
+  private static final double MUCH_OXYGEN = 5;
+
+  private static final double MOST_OXYGEN = 10;
+  private static final int URGENT_NEWS2 = 5;
+  private static final int EMERGENCY_NEWS2 = 7;
+  private static final double MILD_ODI = 5;
+  private static final double MODERATE_ODI = 15;
+  private static final double SEVERE_ODI = 30;
+  private static final double HOUR_SECONDS = 3600;
+
+  /// The minimum amount of data needed to conclude that nothing stands out.
+  private static final int MIN_VALUES = 5;
+
+  private static final double MIN_SECONDS = 300;
+
+  /// The coverage required of occasional measurements. Temperature is not taken on every round, and
+  /// a watch measures only now and then.
+  private static final double MIN_OF_OCCASIONAL = 0.5;
+
+  /// A vital sign that has a value at least this often is considered continuous, and is expected
+  /// throughout the recording.
+  private static final double CONTINUOUS_SECONDS = 300;
+
+  private final ReviewAssessor assessor;
+  private final Report.Person person;
+
+  VitalSignChecks(ReviewAssessor assessor, Report.Person person) {
+    this.assessor = assessor;
+    this.person = person;
+  }
+
+  void assess() {
+    judgeGaps();
+    person
+        .signs()
+        .forEach((name, sign) -> {
+          new LimitChecks(assessor, name, name, sign).assess();
+          sign.burden().ifPresent(burden -> judgeFalls(name, burden));
+          sign.lapses().ifPresent(lapses -> judgeTexts(name, lapses));
+          judgeCoverage(name, sign);
+        });
+    if (person.signs().values().stream().allMatch(sign -> sign.values().count() == 0)) {
+      assessor.addDataProblem(1, "no sign has a value");
+    } else {
+      judgeAbsence(List.of("SpO2"));
+      judgeAbsence(List.of("HR", "PULSE"));
+    }
+    person
+        .frozen()
+        .ifPresent(frozen ->
+            assessor.addDataProblem(
+                0,
+                "no sign changes %s, so the values may be frozen"
+                    .formatted(assessor.words.stretch(frozen))));
+    person.news2().ifPresent(this::assess);
+    person.zeros().stream().max(Report.Zeros.WORST_LAST).ifPresent(this::judgeZeros);
+    person.together().ifPresent(this::judgeTogether);
+    judgeCharted();
+  }
+
+  /// Reports the longest gap, together with all vital signs that share it. It ranks above the
+  /// coverage percentages, because it says when the data is missing.
+  private void judgeGaps() {
+    Map<Report.Stretch, List<String>> names = new LinkedHashMap<>();
+    person
+        .signs()
+        .forEach((name, sign) -> {
+          if (sign.values().count() >= MIN_VALUES) {
+            sign.lapses()
+                .flatMap(Report.Lapses::gap)
+                .ifPresent(gap -> names.computeIfAbsent(gap, _ -> new ArrayList<>()).add(name));
+          }
+        });
+    names.entrySet().stream()
+        .max(Comparator.comparingDouble(one -> one.getKey().seconds()))
+        .ifPresent(one ->
+            assessor.addDataProblem(
+                1,
+                FindingFormatter.list(one.getValue())
+                    + (one.getValue().size() == 1 ? " has" : " have")
+                    + " no usable value "
+                    + assessor.words.stretch(one.getKey())));
+  }
+
+  private void judgeTexts(String name, Report.Lapses lapses) {
+    lapses.words().forEach(word -> findWord(name, name, word));
+    lapses
+        .unreadable()
+        .ifPresent(cell ->
+            assessor.addDataProblem(
+                0,
+                name
+                    + (cell.cells() == 1
+                        ? " has a cell that can't be read, "
+                        : " has " + cell.cells() + " cells that can't be read, first ")
+                    + assessor.words.quote(cell)));
+  }
+
+  /// Reports an essential vital sign whose columns are empty. Monitors export columns for unused
+  /// sensors too, but these signs are always expected.
+  ///
+  /// @param names signs that can substitute for each other
+  private void judgeAbsence(List<String> names) {
+    List<Map.Entry<String, Report.Sign>> signs =
+        person.signs().entrySet().stream().filter(one -> names.contains(one.getKey())).toList();
+    if (!signs.isEmpty() && signs.stream().allMatch(one -> one.getValue().values().count() == 0)) {
+      assessor.addDataProblem(1, signs.getFirst().getKey() + " has no value for 100 % of the time");
+    }
+  }
+
+  private void judgeZeros(Report.Zeros zeros) {
+    switch (zeros.context()) {
+      case LOOSE_SENSOR -> {
+        List<String> others =
+            person.zeros().stream()
+                .map(Report.Zeros::sign)
+                .filter(sign -> !sign.equals(zeros.sign()))
+                .toList();
+        assessor.assume(
+            describe(zeros)
+                + ", taken for a loose sensor"
+                + (others.isEmpty()
+                    ? ""
+                    : ", as are the zeros of " + FindingFormatter.list(others)));
+      }
+      case TOO_LONG -> assessor.addDataProblem(0.9, describe(zeros));
+      case IN_EPISODE -> find(zeros, Severity.MODERATE, 0, "next to abnormal values");
+      case BESIDE_ABNORMAL_SIGN ->
+          find(zeros, Severity.MODERATE, 0, "while another sign is abnormal");
+      case ONLY_SIGN_STOPS ->
+          find(
+              zeros,
+              Severity.SEVERE,
+              0,
+              "with no other sign of life: an arrest, or the sensor is off");
+      case IN_SEVERE_EPISODE -> find(zeros, Severity.SEVERE, 0, "next to critical values");
+      case BESIDE_FAILING_SIGN -> find(zeros, Severity.SEVERE, 0, "while another sign is critical");
+      case OTHER_SIGNS_STOP ->
+          find(zeros, Severity.SEVERE, 0, "as do other signs: an arrest, or all sensors are off");
+      case PATIENT_WORSENS ->
+          find(zeros, Severity.SEVERE, ReviewAssessor.MAX_WEIGHT, "which may be an arrest");
+    }
+  }
+
+  private void find(Report.Zeros zeros, Severity severity, double weight, String evidence) {
+    assessor.addFinding(
+        severity,
+        weight,
+        zeros.sign(),
+        describe(zeros) + ", " + evidence,
+        Optional.of(zeros.stretch().from()));
+  }
+
+  private String describe(Report.Zeros zeros) {
+    return zeros.sign()
+        + " reads 0 "
+        + assessor.words.stretch(zeros.stretch())
+        + (zeros.allSeconds() > 1.1 * zeros.stretch().seconds()
+            ? " (" + FindingFormatter.duration(zeros.allSeconds()) + " in all)"
+            : "");
+  }
+
+  /// Reports the combined NEWS2 points of several vital signs, but only if they are more severe
+  /// than any existing finding.
+  private void judgeTogether(Report.Together found) {
+    if (!assessor.has(found.severity())) {
+      boolean timed =
+          person.signs().values().stream().allMatch(sign -> sign.spotChecks().isEmpty());
+      assessor.addFinding(
+          found.severity(),
+          0,
+          found.signs().getFirst(),
+          "%s together have %s or more points of NEWS2 %s"
+              .formatted(
+                  FindingFormatter.list(found.signs()),
+                  found.points(),
+                  timed
+                      ? assessor.words.stretch(found.stretch())
+                      : assessor.words.at(found.stretch().from())),
+          Optional.of(found.stretch().from()));
+    }
+  }
+
+  private void judgeCharted() {
+    person.alarm().ifPresent(word -> findWord("An alarm or note", "", word));
+    person
+        .oxygen()
+        .filter(most -> most.first().value() >= MUCH_OXYGEN)
+        .ifPresent(most ->
+            assessor.addFinding(
+                most.first().value() >= MOST_OXYGEN ? Severity.SEVERE : Severity.MODERATE,
+                0.5,
+                "SpO2",
+                "Oxygen reaches " + assessor.words.quote(most),
+                Optional.of(most.first())));
+  }
+
+  /// Reports an alarm word found in a cell. A heart rate of 20 is severe, so a word that means a
+  /// rate of 0 is severe too.
+  private void findWord(String subject, String sign, Report.Quote word) {
+    assessor.addFinding(
+        ChartedTexts.namesArrest(word.text()) ? Severity.SEVERE : Severity.MODERATE,
+        0.5,
+        sign,
+        subject
+            + " reads "
+            + assessor.words.quote(word)
+            + (word.cells() > 1 ? ", and " + word.cells() + " times in all" : ""),
+        Optional.of(word.first()));
+  }
+
+  /// Reports frequent desaturations. In a recording shorter than an hour, the count is not
+  /// extrapolated to a full hour for comparison with the thresholds.
+  private void judgeFalls(String name, Burden burden) {
+    double part = Math.min(1, burden.seconds() / HOUR_SECONDS);
+    double byThree = burden.desaturations3PerHour().orElse(0.0);
+    double byFour = burden.desaturations4PerHour().orElse(0.0);
+    boolean deep = byFour * part >= MILD_ODI;
+    if (deep || byThree * part >= MODERATE_ODI) {
+      double index = deep ? byFour : byThree;
+      assessor.addFinding(
+          byFour * part >= SEVERE_ODI ? Severity.SEVERE : Severity.MODERATE,
+          index / 1000,
+          name,
+          "%s falls by %s points or more %s times an hour"
+              .formatted(name, deep ? 4 : 3, Math.round(index)),
+          Optional.empty());
+    }
+  }
+
+  private void judgeCoverage(String name, Report.Sign sign) {
+    Report.Channel values = sign.values();
+    Optional<Burden> burden = sign.burden();
+    if (values.count() + values.dropped() == 0
+        || burden.filter(one -> one.low().isEmpty() && one.high().isEmpty()).isPresent()) {
+      return;
+    }
+    double seconds = burden.map(Burden::seconds).orElse(0.0);
+    double coverage = Summaries.coverage(person, sign);
+    if (values.count() >= MIN_VALUES
+        && seconds > 0
+        && seconds <= CONTINUOUS_SECONDS * (double) values.count()) {
+      coverage = Math.min(coverage, seconds / person.seconds().orElse(seconds));
+    }
+    if (coverage
+        < (values.unit().startsWith("°") || assessor.setting == Template.Setting.DAILY_LIFE
+            ? MIN_OF_OCCASIONAL
+            : ReviewAssessor.MIN_COVERAGE)) {
+      assessor.addDataProblem(
+          1 - coverage,
+          name + " has no value for " + FindingFormatter.percent(1 - coverage) + " of the time");
+    } else if (values.count() >= MIN_VALUES && seconds >= MIN_SECONDS) {
+      assessor.checked(name, coverage);
+    } else {
+      assessor.tooShort(
+          name
+              + " has only "
+              + (seconds > 0
+                  ? values.count() + " values over " + FindingFormatter.duration(seconds)
+                  : "one reading"));
+    }
+  }
+
+  private void assess(Report.Scores scores) {
+    int score = scores.highestAtLeast().or(scores::highest).orElse(0);
+    if (score >= URGENT_NEWS2 && isScored(scores)) {
+      assessor.addFinding(
+          score >= EMERGENCY_NEWS2 ? Severity.SEVERE : Severity.MODERATE,
+          1,
+          Summaries.NEWS2,
+          "NEWS2 reaches "
+              + score
+              + scores.peak().map(peak -> " " + assessor.words.at(peak)).orElse(""),
+          scores.peak());
+    }
+    scores
+        .red()
+        .forEach((parameter, point) -> {
+          boolean unwell = parameter.equals("consciousness");
+          String what =
+              unwell
+                  ? "Not alert"
+                  : "A " + noun(parameter) + " of " + FindingFormatter.number(point.value());
+          assessor.addFinding(
+              unwell ? Severity.SEVERE : Severity.MODERATE,
+              0,
+              Summaries.NEWS2,
+              what + " " + assessor.words.at(point) + ", which is 3 points of NEWS2",
+              Optional.of(point));
+        });
+    if (scores.complete() > 0) {
+      assessor.checked(Summaries.NEWS2, 1);
+    }
+  }
+
+  /// Whether NEWS2 applies. Sleep and exercise also score points, so outside a ward at least one
+  /// complete round of observations is required.
+  private boolean isScored(Report.Scores scores) {
+    return assessor.setting == Template.Setting.WARD || scores.complete() > 0;
+  }
+
+  private static String noun(String parameter) {
+    return switch (parameter) {
+      case "spo2" -> "saturation";
+      case "systolic" -> "systolic pressure";
+      case "respiration" -> "respiratory rate";
+      default -> parameter;
+    };
+  }
+}

@@ -1,0 +1,295 @@
+package dev.millrace.analysis.ecg;
+
+import dev.millrace.analysis.qrs.Medians;
+import dev.millrace.analysis.qrs.Qrs;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// Judges the rhythm around each beat of a series.
+///
+/// The *jitter* of an interval is its relative distance from the most similar of the three before
+/// it. Early beats leave the median jitter low, even when every second or third beat is one. Deep
+/// breathing raises it, but keeps the P waves and has an [IntervalPattern].
+final class RhythmClassifier {
+  private static final int LAGS = 3;
+  private static final int REACH = 20;
+
+  /// A stretch is irregular if its jitter reaches `JITTER`, or the lower `JITTER_WITHOUT_P` when it
+  /// has no steady P waves.
+  private static final double JITTER = 0.07;
+
+  private static final double JITTER_WITHOUT_P = 0.042;
+  private static final double WITHOUT_P = 0.7;
+
+  /// The stretch lasts until the jitter is below this share of those limits, or P waves are back.
+  private static final double END_SHARE = 0.6;
+
+  private static final double STEADY_P = 0.9;
+
+  /// The fraction of a stretch that must reach the jitter limit.
+  private static final double MIN_SHARE = 0.3;
+
+  /// An interval of at least this multiple of the median is a pause, and is excluded from the
+  /// jitter.
+  private static final double PAUSE = 1.9;
+
+  /// Wide beats are considered paced if their intervals stay this close to a constant.
+  private static final double TIMER_SECONDS = 0.002;
+
+  private static final int PACED_REACH = 4;
+
+  /// Below this jitter, a rhythm is a steady one with early beats, and not atrial fibrillation.
+  private static final double MIN_FIBRILLATION_JITTER = 0.02;
+
+  private static final double MIN_PLAIN_SHARE = 0.8;
+
+  /// Breathing doesn't shorten an interval to less than this share of the median.
+  private static final double SHORTEST_BY_BREATHING = 0.65;
+
+  /// With longer intervals than this, the detector misses some or all of a fibrillation.
+  private static final double SLOW_SECONDS = 0.85;
+
+  private final List<Qrs> beats;
+  private final boolean[] premature;
+  private final IntervalPattern pattern;
+
+  /// The pattern with the premature beats, which may themselves recur regularly.
+  private final IntervalPattern withPremature;
+
+  private final double[] medians;
+  private final double[] jitter;
+  private final double[] atrial;
+  private final boolean[] irregular;
+  private final boolean[] breathing;
+  private final boolean[] fibrillating;
+  private final double[] paced;
+
+  /// @param intervals the RR interval before each beat
+  /// @param runs the result of [TachycardiaRuns#lengths]
+  RhythmClassifier(List<Qrs> beats, double[] intervals, int[] runs) {
+    this.beats = beats;
+    this.medians = Medians.movingMedian(intervals, REACH);
+    this.premature =
+        beats.stream().allMatch(beat -> Double.isNaN(beat.atrialLikeness()))
+            ? PrematurePairs.find(intervals)
+            : new boolean[intervals.length];
+    int[] plain = IntStream.range(1, beats.size()).filter(this::endsPlainInterval).toArray();
+    this.jitter = localMedians(plain, jitters(plain, intervals));
+    this.atrial =
+        localMedians(
+            plain, Arrays.stream(plain).mapToDouble(i -> beats.get(i).atrialLikeness()).toArray());
+    this.irregular = findIrregular();
+    this.paced = findPaced(intervals);
+    double[] plainIntervals = new double[intervals.length];
+    Arrays.setAll(plainIntervals, i -> i > 0 && endsPlainInterval(i) ? intervals[i] : Double.NaN);
+    this.pattern = new IntervalPattern(plainIntervals, premature);
+    Arrays.setAll(plainIntervals, i -> premature[i] ? intervals[i] : plainIntervals[i]);
+    this.withPremature =
+        IntStream.range(0, intervals.length).anyMatch(i -> premature[i])
+            ? new IntervalPattern(plainIntervals, premature)
+            : pattern;
+    this.breathing = new boolean[intervals.length];
+    for (int i = 0; i < intervals.length; i++) {
+      if (irregular[i] && !(atrial[i] < WITHOUT_P) && pattern.isSmooth(i)) {
+        irregular[i] = false;
+        breathing[i] = !premature[i] && intervals[i] > SHORTEST_BY_BREATHING * medians[i];
+      }
+    }
+    for (int i = 0; i < runs.length; i += Math.max(1, runs[i])) {
+      if (runs[i] > 2 * LAGS) {
+        judgeRun(i, Math.min(i + runs[i], runs.length), intervals);
+      }
+    }
+    this.fibrillating = findFibrillation(intervals, plain);
+    markEpisodesIrregular();
+  }
+
+  Beat.Kind kind(int beat) {
+    if (beats.get(beat).noisy()) {
+      return Beat.Kind.NOISY;
+    }
+    if (paced[beat] > 0) {
+      return Beat.Kind.PACED;
+    }
+    return irregular[beat] ? Beat.Kind.IRREGULAR : Beat.Kind.REGULAR;
+  }
+
+  /// Whether a beat is in atrial fibrillation, even if the signal is noisy.
+  boolean isFibrillating(int beat) {
+    return fibrillating[beat];
+  }
+
+  /// Whether the intervals around a beat scatter without an explanation, but are too long for the
+  /// detector to tell whether that is atrial fibrillation.
+  boolean isUndecided(int beat) {
+    return !fibrillating[beat]
+        && medians[beat] > SLOW_SECONDS
+        && (irregular[beat] || jitter[beat] > JITTER_WITHOUT_P)
+        && !(atrial[beat] >= STEADY_P)
+        && !hasPattern(beat);
+  }
+
+  private boolean hasPattern(int beat) {
+    return pattern.isSmooth(beat) || pattern.isPeriodic(beat) || withPremature.isPeriodic(beat);
+  }
+
+  /// Whether deep breathing explains the length of a beat's interval.
+  boolean followsBreathing(int beat) {
+    return breathing[beat];
+  }
+
+  /// The median jitter around a beat. NaN if the series has too few intervals.
+  double jitter(int beat) {
+    return jitter[beat];
+  }
+
+  /// How alike the P waves around a beat are, as a correlation. NaN without a signal.
+  double atrialLikeness(int beat) {
+    return atrial[beat];
+  }
+
+  private boolean endsPlainInterval(int index) {
+    Qrs beat = beats.get(index);
+    return !premature[index]
+        && !beat.hasOtherShape()
+        && !beats.get(index - 1).hasOtherShape()
+        && !beat.noisy()
+        && beat.intervalSeconds() < PAUSE * medians[index];
+  }
+
+  private static double[] jitters(int[] plain, double[] intervals) {
+    double[] jitters = new double[plain.length];
+    Arrays.fill(jitters, Double.NaN);
+    for (int i = LAGS; i < plain.length && plain.length >= 2 * LAGS; i++) {
+      jitters[i] = Double.POSITIVE_INFINITY;
+      for (int lag = 1; lag <= LAGS; lag++) {
+        jitters[i] =
+            Math.min(jitters[i], Math.abs(1 - intervals[plain[i - lag]] / intervals[plain[i]]));
+      }
+    }
+    return jitters;
+  }
+
+  /// Returns, for each beat, the median of `values` over the nearby plain intervals. A plain
+  /// interval is between two beats of the usual shape, and is not premature, noisy or a pause.
+  private double[] localMedians(int[] plain, double[] values) {
+    double[] ofPlain = Medians.movingMedian(values, REACH);
+    double[] ofAll = new double[beats.size()];
+    for (int i = 0, next = 0; i < ofAll.length; i++) {
+      next += next + 1 < plain.length && plain[next] < i ? 1 : 0;
+      ofAll[i] = plain.length == 0 ? Double.NaN : ofPlain[next];
+    }
+    return ofAll;
+  }
+
+  private boolean[] findIrregular() {
+    boolean[] found = new boolean[beats.size()];
+    int from = 0;
+    int reached = 0;
+    for (int i = 0; i <= found.length; i++) {
+      if (i < found.length && jitter[i] > END_SHARE * limit(i, STEADY_P)) {
+        reached += jitter[i] > limit(i, WITHOUT_P) ? 1 : 0;
+      } else {
+        if (reached > MIN_SHARE * (i - from)) {
+          // Widen the stretch, because a running median rises only once most of its window is
+          // inside it.
+          Arrays.fill(
+              found, Math.max(0, from - REACH / 2), Math.min(found.length, i + REACH / 2), true);
+        }
+        from = i + 1;
+        reached = 0;
+      }
+    }
+    return found;
+  }
+
+  /// Accepts the detector's result unless there is another explanation for the varying intervals: a
+  /// pattern, steady P waves, or early beats.
+  private boolean[] findFibrillation(double[] intervals, int[] plain) {
+    boolean[] found = FibrillationDetector.detect(intervals);
+    if (IntStream.range(0, found.length).noneMatch(i -> found[i])) {
+      return found;
+    }
+    boolean[] inPlain =
+        FibrillationDetector.detect(Arrays.stream(plain).mapToDouble(i -> intervals[i]).toArray());
+    double[] confirmed =
+        localMedians(
+            plain, IntStream.range(0, plain.length).mapToDouble(i -> inPlain[i] ? 1 : 0).toArray());
+    double[] patterns = new double[found.length];
+    Arrays.setAll(patterns, i -> hasPattern(i) ? 1 : found[i] ? 0 : Double.NaN);
+    // Require a lasting pattern, because a long fibrillation has brief ones by chance.
+    double[] lastingPatterns = Medians.movingMedian(patterns, 4 * REACH);
+    double[] lastingJitter = Medians.movingMedian(jitter, 2 * REACH);
+    for (int i = 0; i < found.length; i++) {
+      boolean scattered =
+          confirmed[i] > 0
+              && isMostlyPlain(i)
+              && lastingJitter[i] > MIN_FIBRILLATION_JITTER
+              && !(atrial[i] >= STEADY_P);
+      boolean patterned = patterns[i] > 0 && lastingPatterns[i] > 0;
+      found[i] &=
+          (irregular[i] && atrial[i] < WITHOUT_P) || ((irregular[i] || scattered) && !patterned);
+    }
+    return found;
+  }
+
+  /// Whether most intervals around a beat are plain. Among frequent ventricular beats, the few
+  /// plain intervals are far apart and look random.
+  private boolean isMostlyPlain(int beat) {
+    int from = Math.max(1, beat - 2 * REACH);
+    int to = Math.min(beats.size(), beat + 2 * REACH);
+    return IntStream.range(from, to).filter(this::endsPlainInterval).count()
+        >= MIN_PLAIN_SHARE * (to - from);
+  }
+
+  /// Marks whole episodes of fibrillation as irregular, so that none of their beats counts as early
+  /// even where the jitter is low.
+  private void markEpisodesIrregular() {
+    int from = 0;
+    for (int i = 0; i <= fibrillating.length; i++) {
+      if (i == fibrillating.length || !fibrillating[i]) {
+        if (i > from
+            && beats.get(i - 1).seconds() - beats.get(from).seconds()
+                >= FibrillationEpisodes.MIN_SECONDS) {
+          Arrays.fill(irregular, from, i, true);
+        }
+        from = i + 1;
+      }
+    }
+  }
+
+  /// Checks a fast run for irregularity on its own, because it may be too short to affect the
+  /// surrounding medians.
+  private void judgeRun(int from, int to, double[] intervals) {
+    int[] plain = IntStream.range(from, to).filter(this::endsPlainInterval).toArray();
+    if (Medians.of(jitters(plain, intervals)) > JITTER_WITHOUT_P) {
+      Arrays.fill(irregular, from, to, true);
+    }
+  }
+
+  private double limit(int beat, double leastAtrial) {
+    return atrial[beat] < leastAtrial ? JITTER_WITHOUT_P : JITTER;
+  }
+
+  /// Returns 1 for each place where most beats look paced.
+  private double[] findPaced(double[] intervals) {
+    double[] values = new double[intervals.length];
+    Arrays.setAll(values, i -> Math.abs(intervals[i] - medians[i]));
+    double[] scatter = Medians.movingMedian(values, 2 * REACH);
+    Arrays.setAll(
+        values,
+        i ->
+            switch (beats.get(i).pacing()) {
+              case NONE -> 0;
+              case WIDE ->
+                  beats.size() > REACH
+                          && !beats.get(i).hasOtherShape()
+                          && scatter[i] < TIMER_SECONDS
+                      ? 1
+                      : 0;
+              case SPIKE -> 1;
+            });
+    return Medians.movingMedian(values, PACED_REACH);
+  }
+}

@@ -1,0 +1,186 @@
+package dev.millrace.analysis.ecg;
+
+import dev.millrace.analysis.qrs.Medians;
+import java.util.Arrays;
+import java.util.stream.IntStream;
+
+/// Finds runs of fast beats. Within a run, the short interval is the usual one, so none of its
+/// beats looks early compared with its neighbours. One end of a run must be sudden, and the other
+/// may take a few beats at most. In contrast, exercise and breathing change the rate gradually.
+final class TachycardiaRuns {
+  /// A fast rhythm that lasts for more beats than this is considered the usual rhythm, unless it
+  /// starts at full speed.
+  static final int MAX_BEATS = 2000;
+
+  /// The intervals in a run are at most this fraction of the intervals before it.
+  private static final double FAST = 0.8;
+
+  /// The factor by which the interval must change from one beat to the next for the start or end of
+  /// a run to be sudden.
+  private static final double SUDDEN = 1.22;
+
+  private static final int BEFORE = 7;
+
+  /// A run of more than this many beats must exceed 100 beats per minute. Otherwise, the adjacent
+  /// slow rhythm may be the abnormal one, as when every second beat is blocked.
+  private static final int SHORT_RUN = 5;
+
+  private static final double SLOWEST_SECONDS = 0.6;
+
+  /// One blocked or missed beat makes an interval at most twice as long as the next.
+  private static final double SLOW = 2.1;
+
+  /// Among salvos of fast beats, this ratio of two intervals is enough to begin a run.
+  private static final double LESS_SLOW = 1.6;
+
+  private static final int MAX_SALVO_BEATS = 20;
+  private static final int MIN_SALVOS = 3;
+
+  /// Limits for a run that speeds up or slows down gradually. Its intervals must be below
+  /// `CLEARLY_FAST` times the usual one, and must return to `RECOVERED` times the usual one within
+  /// `MAX_RAMP_BEATS` beats.
+  private static final double CLEARLY_FAST = 0.75;
+
+  private static final double RECOVERED = 0.94;
+  private static final int MAX_RAMP_BEATS = 20;
+
+  /// Exercise doesn't reach this interval, 130 beats per minute, from one beat to the next.
+  private static final double PAROXYSMAL_SECONDS = 60.0 / 130;
+
+  private final double[] intervals;
+  private final int[] lengths;
+
+  private TachycardiaRuns(double[] intervals) {
+    this.intervals = intervals;
+    this.lengths = new int[intervals.length];
+  }
+
+  /// Returns, for each beat, the number of beats in its run, or 0 if it is not in a run.
+  ///
+  /// @param intervals the RR interval before each beat, or NaN
+  static int[] lengths(double[] intervals) {
+    TachycardiaRuns runs = new TachycardiaRuns(intervals);
+    runs.findRuns(true);
+    // Search backward too, so that a gradual onset is found as a gradual end.
+    TachycardiaRuns backward =
+        new TachycardiaRuns(
+            IntStream.range(0, intervals.length)
+                .mapToDouble(i -> intervals[intervals.length - 1 - i])
+                .toArray());
+    backward.findRuns(false);
+    for (int i = 0; i < intervals.length; i++) {
+      int length = backward.lengths[intervals.length - 1 - i];
+      if (length > SHORT_RUN) {
+        if (Arrays.stream(runs.lengths, i, i + length).allMatch(known -> known < length)) {
+          Arrays.fill(runs.lengths, i, i + length, length);
+        }
+        i += length - 1;
+      }
+    }
+    runs.findSalvos();
+    return runs.lengths;
+  }
+
+  /// @param suddenEnds whether runs that are sudden at both ends are marked too
+  private void findRuns(boolean suddenEnds) {
+    double[] before = new double[BEFORE];
+    Arrays.fill(before, Medians.of(intervals, 0, MAX_BEATS));
+    int taken = 0;
+    int start = 1;
+    while (start < intervals.length) {
+      boolean sudden = !(intervals[start - 1] < SUDDEN * intervals[start]);
+      int end = sudden ? end(start, Medians.of(before)) : start;
+      if (end > start) {
+        if (suddenEnds
+            || ((end == intervals.length || Double.isNaN(intervals[end]))
+                && end - start > MAX_RAMP_BEATS
+                && isParoxysmal(start, Medians.of(before)))
+            || (end < intervals.length && intervals[end] < SUDDEN * intervals[end - 1])) {
+          Arrays.fill(lengths, start, end, end - start);
+        }
+      } else {
+        // Use the mean of two intervals, which an early beat and its pause don't change.
+        before[taken++ % BEFORE] = (intervals[start - 1] + intervals[start]) / 2;
+      }
+      start = end + 1;
+    }
+  }
+
+  /// The beat after the run that begins at `start`, or `start` if none does.
+  private int end(int start, double usual) {
+    double limit = FAST * usual;
+    int end = start;
+    double sum = 0;
+    for (; end < intervals.length && intervals[end] <= limit && end - start <= MAX_BEATS; end++) {
+      sum += intervals[end];
+    }
+    int count = end - start;
+    if (count > MAX_BEATS && isParoxysmal(start, usual)) {
+      while (end < intervals.length && intervals[end] <= limit) {
+        end++;
+      }
+      return end;
+    }
+    boolean sudden = end == intervals.length || !(intervals[end] < SUDDEN * intervals[end - 1]);
+    boolean seen = intervals[start - 1] > 0 || (end < intervals.length && intervals[end] > 0);
+    if (!sudden && count > SHORT_RUN && intervals[start - 1] > 0) {
+      double fast = Medians.of(intervals, start, count);
+      return fast < Math.min(SLOWEST_SECONDS, CLEARLY_FAST * usual)
+          ? endOfRamp(start, end, usual)
+          : start;
+    }
+    return count >= 2 && sudden && seen && (count <= SHORT_RUN || sum / count < SLOWEST_SECONDS)
+        ? end
+        : start;
+  }
+
+  /// Whether a run is at full speed from its first beats on.
+  private boolean isParoxysmal(int start, double usual) {
+    return intervals[start - 1] > 0
+        && Medians.of(intervals, start, BEFORE)
+            < Math.min(PAROXYSMAL_SECONDS, CLEARLY_FAST * usual);
+  }
+
+  /// Returns the first beat at or after `from` at which the usual rhythm has returned, or `start`
+  /// if that takes too long.
+  private int endOfRamp(int start, int from, double usual) {
+    for (int end = from; end < Math.min(intervals.length, from + MAX_RAMP_BEATS); end++) {
+      if (intervals[end] >= RECOVERED * usual) {
+        return end;
+      }
+    }
+    return start;
+  }
+
+  /// Finds short runs that follow each other so closely that only single slow beats remain.
+  private void findSalvos() {
+    int[] slow = new int[intervals.length];
+    int count = 0;
+    for (int i = 0; i + 1 < intervals.length; i++) {
+      if (intervals[i] > SLOW * intervals[i + 1]) {
+        count = count > 0 && i - slow[count - 1] > MAX_SALVO_BEATS ? 0 : count;
+        slow[count++] = i;
+        for (int k = count - MIN_SALVOS; k >= 0 && k < count; k++) {
+          markSalvo(slow[k] + 1);
+        }
+      } else if (count >= MIN_SALVOS
+          && i - slow[count - 1] <= MAX_SALVO_BEATS
+          && !(intervals[i] <= LESS_SLOW * intervals[i + 1])) {
+        markSalvo(i + 1);
+      }
+    }
+  }
+
+  private void markSalvo(int start) {
+    double slow =
+        Double.isNaN(intervals[start - 1]) ? SLOW * intervals[start] : intervals[start - 1];
+    double limit = (slow + 2 * intervals[start]) / 3;
+    int end = start;
+    while (end < intervals.length && intervals[end] < limit && end - start <= MAX_SALVO_BEATS) {
+      end++;
+    }
+    if (end - start <= MAX_SALVO_BEATS) {
+      Arrays.fill(lengths, start, end, end - start);
+    }
+  }
+}

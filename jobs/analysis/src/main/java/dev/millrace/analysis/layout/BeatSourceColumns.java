@@ -1,0 +1,228 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.clock.RowClock;
+import dev.millrace.analysis.ecg.EcgAnalysis;
+import dev.millrace.analysis.ecg.EcgProbe;
+import dev.millrace.analysis.ecg.LeadNames;
+import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.report.Warning;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.analysis.template.Units;
+import dev.millrace.tables.DateText;
+import dev.millrace.tables.FormatQuestion;
+import dev.millrace.tables.Numbers;
+import dev.millrace.tables.Table;
+import dev.millrace.tables.TimeFormat;
+import dev.millrace.tables.UnreadableTableException;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Finds the columns from which beats come: the leads of an ECG, or else a list of intervals.
+record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnings) {
+  private static final int PROBE_SECONDS = 20;
+  private static final int MAX_PROBE_SAMPLES = 100_000;
+  private static final int MAX_PROBED = 12;
+  private static final int MIN_BEATS = 8;
+  private static final Pattern BEAT_LABEL = Pattern.compile("(?i).{0,3}|normal|sinus|beat");
+
+  /// Returns how each such column is used, keyed by column index.
+  Map<Integer, Field.Use> find(Runnable check) throws IOException {
+    Template template = scan.template();
+    if (template.method().equals(Optional.of(Template.Method.VITALS))) {
+      return Map.of();
+    }
+    Map<Integer, Field.Use> uses = new HashMap<>();
+    if (timing.sampling().perSecond() >= EcgAnalysis.MIN_HERTZ) {
+      leads(check).forEach(column -> uses.put(column, Field.Use.LEAD));
+    } else {
+      scan.numeric().stream()
+          .map(scan::bestName)
+          .filter(name -> LeadNames.isLead(name) && timing.sampling().perSecond() > 2)
+          .findFirst()
+          .ifPresent(name ->
+              warnings.accept(
+                  Warning.other(
+                      "no beats are searched in %s, which has fewer than 50 samples per second"
+                          .formatted(name))));
+    }
+    if (uses.isEmpty()) {
+      scan.intervals().stream()
+          .filter(this::hasEachBeat)
+          .findFirst()
+          .ifPresent(column ->
+              uses.put(
+                  column,
+                  scan.intervalUnit(column).orElseThrow() == TimeFormat.SECONDS
+                      ? Field.Use.SECOND_INTERVALS
+                      : Field.Use.MILLISECOND_INTERVALS));
+    }
+    if (uses.isEmpty() && template.method().isPresent() && !rowsAreBeats()) {
+      throw new UnreadableTableException(
+          scan.file(),
+          "no column has a lead of an ECG with 50 or more samples per second",
+          "name it with --answer algorithm.lead=NAME, or use the template 'vitals'");
+    }
+    return uses;
+  }
+
+  /// Whether the table is a list of heartbeat times: its rows have no measurements, and are spaced
+  /// like heartbeats.
+  boolean rowsAreBeats() {
+    List<Long> times = timing.micros();
+    if (!scan.header().wide()
+        || !scan.numeric().isEmpty()
+        || times.size() < MIN_BEATS
+        || scan.template().method().equals(Optional.of(Template.Method.VITALS))
+        || !scan.measured().stream()
+            .allMatch(i -> scan.sample().mostly(i, BEAT_LABEL.asMatchPredicate()))) {
+      return false;
+    }
+    long[] steps =
+        IntStream.range(1, times.size())
+            .mapToLong(i -> times.get(i) - times.get(i - 1))
+            .filter(step -> step >= 200_000 && step <= 4_000_000)
+            .toArray();
+    // Rule out a data logger, which writes at whole or half seconds.
+    boolean beats =
+        steps.length > 0.8 * times.size()
+            && Arrays.stream(steps).anyMatch(step -> step % 500_000 != 0);
+    if (beats) {
+      warnings.accept(
+          new Warning(
+              Warning.INFERRED, "the table is read as the times of heartbeats" + Report.BY_VALUES));
+    }
+    return beats;
+  }
+
+  private List<Integer> leads(Runnable check) throws IOException {
+    Template template = scan.template();
+    List<Integer> numeric = scan.numeric();
+    List<Integer> leads =
+        numeric.stream()
+            .filter(i ->
+                template
+                    .lead()
+                    .map(scan.sample().heading(i)::is)
+                    .orElseGet(() ->
+                        LeadNames.isLead(scan.bestName(i))
+                            || (template.method().isPresent() && numeric.size() == 1)))
+            .toList();
+    List<Integer> unknown =
+        numeric.stream()
+            .filter(i ->
+                scan.sample().heading(i).saysNothing()
+                    || scan.sample()
+                        .heading(i)
+                        .unit()
+                        .flatMap(Units::known)
+                        .orElse("")
+                        .endsWith("v")
+                    || numeric.size() == 1)
+            .limit(MAX_PROBED)
+            .toList();
+    if (leads.isEmpty() && template.lead().isEmpty()) {
+      leads =
+          probe(
+              unknown.stream().filter(i -> scan.sample().heading(i).saysNothing()).toList(), check);
+      leads.forEach(i ->
+          warnings.accept(
+              Warning.inferred(
+                  name(i),
+                  "%s is read as a lead of an ECG%s: --answer algorithm.name=vitals says otherwise"
+                      .formatted(name(i), Report.BY_VALUES))));
+    }
+    if (leads.isEmpty() && !numeric.isEmpty()) {
+      warnings.accept(
+          Warning.other(
+              "no column is known as a lead of an ECG: to find beats, name one, as in --answer "
+                  + FormatQuestion.quoted(
+                      "algorithm.lead="
+                          + name((unknown.isEmpty() ? numeric : unknown).getFirst()))));
+    }
+    return leads;
+  }
+
+  private String name(int column) {
+    return scan.header().names().get(column);
+  }
+
+  private List<Integer> probe(List<Integer> columns, Runnable check) throws IOException {
+    double rate = timing.sampling().perSecond();
+    int most = columns.isEmpty() ? 0 : (int) Math.min(MAX_PROBE_SAMPLES, PROBE_SECONDS * rate);
+    List<DoubleStream.Builder> samples = columns.stream().map(_ -> DoubleStream.builder()).toList();
+    try (Table.Cursor cursor = scan.table().open(check)) {
+      for (Table.Row row; most-- > 0 && (row = cursor.next()) != null; ) {
+        List<String> cells = row.cells();
+        for (int i = 0; cells != null && i < columns.size(); i++) {
+          samples.get(i).add(Numbers.parse(cells.get(columns.get(i)), timing.clock().mark()));
+        }
+      }
+    }
+    return IntStream.range(0, columns.size())
+        .filter(i -> EcgProbe.looksLikeEcg(samples.get(i).build().toArray(), rate))
+        .mapToObj(columns::get)
+        .toList();
+  }
+
+  /// Adds up the intervals in a cell. A chest strap writes all intervals of one second into a
+  /// single cell.
+  private static double sum(String cell) {
+    List<String> several = Field.numbers(cell);
+    return (several.isEmpty() ? Stream.of(cell) : several.stream())
+        .mapToDouble(number -> Numbers.parse(number.replace(',', '.'), '.'))
+        .sum();
+  }
+
+  /// Whether a column has exactly one interval per beat. A monitor may instead write its latest
+  /// interval every second, which misses some beats and repeats others. The intervals must
+  /// therefore add up to the elapsed time.
+  private boolean hasEachBeat(int column) {
+    double unit = scan.intervalUnit(column).orElseThrow().unitMicros();
+    double[] values = scan.sample().cells(column).mapToDouble(BeatSourceColumns::sum).toArray();
+    int[] rows =
+        IntStream.range(0, values.length)
+            .filter(i -> values[i] > 0 && timing.micros().get(i) != DateText.NONE)
+            .toArray();
+    Set<Long> steps = new HashSet<>();
+    double intervals = 0;
+    double passed = 0;
+    int exact = 0;
+    for (int i = 1; i < rows.length; i++) {
+      long step = timing.micros().get(rows[i]) - timing.micros().get(rows[i - 1]);
+      double interval = values[rows[i]] * unit;
+      exact += Math.abs(step - interval) <= 2000 ? 1 : 0;
+      if (step >= 0 && step < 5e6) {
+        steps.add(step);
+        intervals += interval;
+        passed += step;
+      }
+    }
+    boolean named = scan.namesIntervals(column);
+    if (timing.clock().basis() == RowClock.Basis.INTERVALS
+        || (exact * 3 > rows.length && (named || steps.size() > 2))
+        || (named
+            && (steps.size() > 1
+                || scan.sample().cells(column).anyMatch(cell -> Field.numbers(cell).size() > 1))
+            && Math.abs(intervals - passed) < 0.1 * passed)) {
+      return true;
+    }
+    if (named) {
+      warnings.accept(
+          Warning.other(
+              name(column)
+                  + " gives no variability, because its intervals do not add up to the times: if it has each beat, add --answer clock.rate=beats"));
+    }
+    return false;
+  }
+}

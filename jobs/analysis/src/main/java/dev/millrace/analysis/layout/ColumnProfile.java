@@ -1,0 +1,183 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.template.Quantity;
+import dev.millrace.tables.DateText;
+import dev.millrace.tables.Numbers;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.DoublePredicate;
+import java.util.regex.Pattern;
+import java.util.stream.DoubleStream;
+
+/// Statistics about the first non-empty cells of one column or item, used to infer its type and
+/// meaning. Not thread-safe.
+final class ColumnProfile {
+  private static final int MAX_CELLS = 2000;
+  private static final int MAX_VALUES = 256;
+  private static final Pattern IDENTIFIER = Pattern.compile("-?\\d{16,}|0\\d{3,}");
+  private static final Pattern NO_OR_CANNULA = Pattern.compile("[nN]");
+  private static final Pattern NUMBER_LIST =
+      Pattern.compile("\\[?[-\\d.]++[ ,;|\\]][-\\d. ,;|\\]]*+");
+  private static final Pattern YES = Pattern.compile("(?i)y|yes|j");
+
+  /// Placeholder values that devices write when they have no reading, in addition to zero and
+  /// negative numbers.
+  private static final Set<Double> CODES =
+      Set.of(127.0, 255.0, 511.0, 999.0, 9999.0, 32767.0, 65535.0, 8388607.0);
+
+  private double[] values = {};
+  private int kept;
+  private int numbers;
+  private int texts;
+  private int lists;
+  private int pairs;
+  private int triples;
+  private int twos;
+  private int qualities;
+  private int changes;
+  private double last = Double.NaN;
+  private String unit = "";
+  private boolean letterN;
+  private boolean yes;
+  private boolean otherText;
+
+  /// Whether a cell has numbers, or a blood pressure.
+  static boolean isMeasured(String cell) {
+    return Quantity.of(cell).isPresent()
+        || !Field.pressures(cell).isEmpty()
+        || !Field.numbers(cell).isEmpty();
+  }
+
+  /// Adds a cell that is neither empty nor a missing-value code.
+  ///
+  /// @return the cell's number as written, if it is a single number
+  Optional<String> add(String cell) {
+    Optional<Quantity> quantity = Quantity.of(cell);
+    if (quantity.isPresent() && !IDENTIFIER.matcher(cell).matches()) {
+      double value = quantity.get().value();
+      changes += numbers++ > 0 && value != last ? 1 : 0;
+      last = value;
+      unit =
+          unit.isEmpty() && !quantity.get().unit().isEmpty() && Quantity.marked(cell).isEmpty()
+              ? quantity.get().unit()
+              : unit;
+      keep(value);
+      return Optional.of(quantity.get().number());
+    }
+    List<String> several = Field.numbers(cell);
+    Optional<Quantity.Bound> bound = Quantity.Bound.of(cell);
+    if (!several.isEmpty() || bound.isPresent()) {
+      numbers++;
+      twos += several.size() == 2 ? 1 : 0;
+      qualities += several.size() == 2 && isQuality(several) ? 1 : 0;
+      several.forEach(number -> keep(new Quantity(number, "").value()));
+      bound.ifPresent(one -> keep(one.value()));
+      return Optional.empty();
+    }
+    List<String> parts = Field.pressures(cell);
+    if (parts.isEmpty()) {
+      texts++;
+      lists += NUMBER_LIST.matcher(cell).matches() && !DateText.isTime(cell) ? 1 : 0;
+      boolean n = NO_OR_CANNULA.matcher(cell).matches();
+      letterN |= n;
+      otherText |= !n;
+      yes |= YES.matcher(cell).matches();
+    } else {
+      pairs++;
+      triples += parts.size() - 2;
+      keep(Numbers.parse(parts.getFirst(), '.'));
+    }
+    return Optional.empty();
+  }
+
+  /// Whether the second number of a pair looks like a quality indicator. Two successive readings
+  /// would be close to each other, whereas a quality is a percentage or a fraction.
+  private static boolean isQuality(List<String> pair) {
+    double value = new Quantity(pair.getFirst(), "").value();
+    double other = new Quantity(pair.getLast(), "").value();
+    return other >= 0 && other <= 100 && Math.abs(other - value) > 0.1 * value;
+  }
+
+  /// Whether nearly all cells have a value followed by a quality indicator.
+  boolean hasValueAndQuality() {
+    return twos >= 5 && twos > 0.9 * numbers && qualities * 2 > twos;
+  }
+
+  private void keep(double value) {
+    if (kept < MAX_VALUES && value > 0 && !CODES.contains(value)) {
+      values = kept == values.length ? Arrays.copyOf(values, 2 * kept + 8) : values;
+      values[kept++] = value;
+    }
+  }
+
+  /// Whether later cells could still show the type, or the meaning of `N`.
+  boolean open() {
+    return numbers + pairs == 0 && !otherText;
+  }
+
+  boolean full() {
+    return numbers + pairs + texts >= MAX_CELLS && !open();
+  }
+
+  boolean numeric() {
+    return numbers >= texts + pairs;
+  }
+
+  boolean hasNumbers() {
+    return numbers + pairs > 0;
+  }
+
+  /// Whether any cell has several numbers that can't be told apart.
+  boolean hasLists() {
+    return lists > 0;
+  }
+
+  boolean onlyNumbers() {
+    return numbers > 0 && texts == 0;
+  }
+
+  /// Returns 2 or 3 for cells such as `120/80` and `120/80 (93)`, and otherwise 0.
+  int pressureParts() {
+    return pairs <= numbers ? 0 : triples > 0 ? 3 : 2;
+  }
+
+  /// Whether most cells are a list of two numbers.
+  boolean mostlyTwos() {
+    return twos * 2 > numbers;
+  }
+
+  /// The unit written in the cells, or an empty string.
+  String unit() {
+    return unit;
+  }
+
+  /// The first numbers that are not codes.
+  DoubleStream values() {
+    return Arrays.stream(values, 0, kept);
+  }
+
+  boolean mostly(DoublePredicate test) {
+    return values().filter(test).count() * 2 > kept;
+  }
+
+  boolean mostlyBetween(double low, double high) {
+    return mostly(value -> value >= low && value <= high);
+  }
+
+  /// Whether the value changes frequently from row to row, as in a waveform.
+  boolean changesFrequently() {
+    return changes * 5L > numbers;
+  }
+
+  boolean hasYes() {
+    return yes;
+  }
+
+  /// Whether `N` is the column's only text value. It may mean either "no oxygen" or "nasal
+  /// cannula".
+  boolean onlyN() {
+    return letterN && !otherText;
+  }
+}

@@ -1,0 +1,275 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.NameWords;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.analysis.template.Units;
+import dev.millrace.tables.TableStart;
+import dev.millrace.tables.UnreadableTableException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Identifies the columns that hold the person, and the name, value and unit of a measurement.
+record ColumnRoles(Sample sample, Template template) {
+  private static final Pattern PERSON =
+      Pattern.compile(
+          "(?:patient|subject|person|pat|case|stay|participant|proband|volunteer|encounter)(?:id|no|nr|number|nummer|code|name)?|pid|mrn");
+
+  /// Column names that indicate a person only if the column's values repeat.
+  private static final Pattern MAYBE_PERSON =
+      Pattern.compile(
+          "(?:record|study|user|animal|pt|hadm|.*(?:patient|subj|stay|admission|participant).*)?id|(?:full|last|sur|user)?name|room|paciente|subj|user(?:code|no|key)?");
+
+  private static final Pattern ID_OF_PERSON =
+      Pattern.compile(".*(?:patient|subj|participant|hospitali[sz]ation|encounter).*id");
+
+  private static final Pattern DEVICE = Pattern.compile("(?:device|bed|monitor)(?:id|no|number)?");
+  private static final Pattern CHANNEL =
+      Pattern.compile(
+          "(?:channel|param(?:eter)?|signal|sign|vital(?:sign)?|variable|measure(?:ment)?|metric|item|observation)(?:name|type|id|conceptid)?|label|type|name|code|tag|description");
+  private static final Pattern VALUE =
+      Pattern.compile("values?|value(?:as)?num(?:ber)?|val|wert|result|reading");
+  private static final Pattern ENDS_IN_VALUE = Pattern.compile(".*(?:value|result|wert)");
+  private static final Pattern UNIT =
+      Pattern.compile("units?(?:sourcevalue|name)?|uom|valueuom|einheit");
+  private static final Pattern IDENTIFIER =
+      Pattern.compile(
+          "(?:.*(?<!val|ac|flu|liqu|carot|lip|o))?id|.*(?:nr|number)|(?:sample|frame|row|packet|n)?(?:|index|idx|no|seq|counter)|sampleinterval|unnamed0");
+  private static final int MAX_KEYS = 12;
+  private static final int LONGEST_LABEL = 64;
+  private static final int MAX_LABELS = 100;
+
+  static boolean isIdentifier(Heading heading) {
+    return heading.matches(IDENTIFIER) && heading.unit().flatMap(Units::known).isEmpty();
+  }
+
+  Header header() {
+    TimeColumns time = TimeColumns.find(sample, template.clock());
+    Optional<Template.Measurements> stated = template.measurements();
+    Optional<Integer> statedChannel =
+        stated.flatMap(Template.Measurements::channel).map(sample::stated);
+    int value =
+        stated
+            .flatMap(Template.Measurements::value)
+            .map(sample::stated)
+            .or(() -> Stream.of(first(VALUE), first(ENDS_IN_VALUE)).filter(i -> i >= 0).findFirst())
+            .orElseGet(() ->
+                valueOf(statedChannel.orElseGet(() -> hasColumnOfSign() ? -1 : channel(-1)), time));
+    int channel = value < 0 ? -1 : statedChannel.orElseGet(() -> channel(value));
+    if (stated.isPresent() && channel < 0) {
+      throw new UnreadableTableException(
+          sample.file(),
+          "the columns of its measurements are not clear",
+          "set both measurements.channel and measurements.value");
+    }
+    int unit =
+        stated
+            .flatMap(Template.Measurements::unit)
+            .map(sample::stated)
+            .orElseGet(() -> channel < 0 ? -1 : unit(channel, value));
+    List<Integer> person = person(channel);
+    List<Integer> key =
+        template
+            .duplicates()
+            .map(it -> it.key().stream().map(sample::stated).toList())
+            .orElseGet(() -> devices())
+            .stream()
+            .filter(i -> !person.contains(i) && !time.columns().contains(i) && i != channel)
+            .toList();
+    var header =
+        new Header(
+            sample.headings().stream().map(Heading::name).toList(),
+            time,
+            person,
+            key,
+            channel,
+            channel < 0 ? -1 : value,
+            unit);
+    boolean known = !person.isEmpty() || !template.person().isEmpty();
+    return known && !header.wide() && template.duplicates().isEmpty() ? withKey(header) : header;
+  }
+
+  /// Adds a key column if one distinguishes repeated measurements. A clinical trial, for example,
+  /// measures several times per visit, and has a column that says which repetition each row is.
+  private Header withKey(Header header) {
+    return header.free().stream()
+        .filter(i ->
+            sample.distinct(i) <= MAX_KEYS
+                && !isIdentifier(sample.heading(i))
+                && sample.separates(header, i))
+        .min(Comparator.comparingLong(sample::distinct))
+        .map(header::withKey)
+        .orElse(header);
+  }
+
+  /// Whether the column that identifies persons is known, as opposed to guessed.
+  boolean knowsPersons(Header header) {
+    return !template.person().isEmpty()
+        || header.person().stream()
+            .anyMatch(i ->
+                sample.distinct(i) > 1
+                    || sample.heading(i).matches(PERSON)
+                    || sample.heading(i).matches(ID_OF_PERSON));
+  }
+
+  private boolean hasColumnOfSign() {
+    return sample.headings().stream()
+        .anyMatch(heading -> template.column(heading.name()).filter(Column::numeric).isPresent());
+  }
+
+  /// Finds the value column: the one whose numbers are most often typical of the vital signs that
+  /// the rows name. Returns -1 if there is none. On a tie the last column wins, because values in
+  /// standard units follow the original ones.
+  private int valueOf(int channel, TimeColumns time) {
+    if (channel < 0) {
+      return -1;
+    }
+    Map<String, Optional<Column>> signs = new HashMap<>();
+    List<Optional<Column>> named =
+        sample.cells(channel).map(cell -> signs.computeIfAbsent(cell, template::column)).toList();
+    long most = named.stream().flatMap(Optional::stream).count() / 2 + 1;
+    int best = -1;
+    for (int column = 0; column < sample.headings().size(); column++) {
+      double[] numbers = sample.numbers(column);
+      long usual =
+          IntStream.range(0, numbers.length)
+              .filter(i ->
+                  named
+                      .get(i)
+                      .filter(sign -> VitalSignResolver.isTypical(sign, numbers[i]))
+                      .isPresent())
+              .count();
+      Heading heading = sample.heading(column);
+      if (usual >= most
+          && !time.columns().contains(column)
+          && !isIdentifier(heading)
+          && !heading.words().has(NameWords.Term.OTHER)) {
+        most = usual;
+        best = column;
+      }
+    }
+    return best;
+  }
+
+  /// Finds the unit column by its name, or else as the column of units nearest to the value column,
+  /// preferring one to its right.
+  private int unit(int channel, int value) {
+    return first(UNIT) >= 0
+        ? first(UNIT)
+        : sample
+            .columns()
+            .filter(i ->
+                i != value
+                    && sample.mostly(
+                        i,
+                        cell -> !ColumnProfile.isMeasured(cell) && Units.known(cell).isPresent()))
+            .filter(i -> hasUnitsOf(channel, i))
+            .boxed()
+            .min(Comparator.comparingInt(i -> i > value ? i - value : 2 * (value - i) + 1))
+            .orElse(-1);
+  }
+
+  /// Whether a column's cells match the units of the vital signs in their rows. A ward `C`, a sex
+  /// `F` or a patient `K` looks like a unit, but fails this test.
+  private boolean hasUnitsOf(int channel, int column) {
+    List<Boolean> fitting =
+        sample.rows().stream()
+            .map(row -> new Header.Item(row.get(channel), row.get(column)))
+            .distinct()
+            .limit(MAX_LABELS)
+            .flatMap(item ->
+                template
+                    .column(item.name())
+                    .flatMap(Column::unit)
+                    .filter(unit -> !unit.startsWith("°"))
+                    .map(unit ->
+                        Units.key(unit).equals(Units.key(item.unit()))
+                            || Units.key(item.unit()).matches("kpa|hz|"))
+                    .stream())
+            .toList();
+    return !sample.heading(column).matches(PERSON) && (fitting.isEmpty() || fitting.contains(true));
+  }
+
+  /// Finds the channel column: the one that names the most vital signs, or else one with a name
+  /// such as `parameter`.
+  private int channel(int value) {
+    // An ID that is unique to each row does not name a measurement, so prefer a column whose values
+    // repeat.
+    List<Integer> named =
+        value >= 0 && sample.heading(value).matches(VALUE) ? filled(CHANNEL) : List.of();
+    int best =
+        Stream.concat(
+                named.stream().filter(i -> sample.distinct(i) < sample.rows().size()),
+                named.stream())
+            .findFirst()
+            .orElse(-1);
+    long most = best < 0 ? 0 : signsIn(best);
+    for (int i = 0; i < sample.headings().size(); i++) {
+      long signs = i == value || sample.heading(i).matches(UNIT) ? 0 : signsIn(i);
+      if (signs > most
+          && sample.cells(i).filter(String::isEmpty).count() * 2 < sample.rows().size()) {
+        best = i;
+        most = signs;
+      }
+    }
+    return best;
+  }
+
+  private long signsIn(int column) {
+    return sample.mostly(column, TableStart::isValue)
+        ? 0
+        : sample
+            .cells(column)
+            .distinct()
+            .limit(MAX_LABELS)
+            .flatMap(cell -> template.column(cell).stream())
+            .distinct()
+            .count();
+  }
+
+  private List<Integer> person(int channel) {
+    if (!template.person().isEmpty()) {
+      return template.person().stream()
+          .filter(name -> !name.equals(Template.NONE))
+          .map(sample::stated)
+          .toList();
+    }
+    List<Integer> devices = devices();
+    List<Integer> repeating =
+        sample.named(MAYBE_PERSON).stream()
+            .filter(i ->
+                i != channel
+                    && sample.repeats(i)
+                    && (devices.isEmpty() || !sample.heading(i).is("room")))
+            .toList();
+    List<Integer> ids = filled(ID_OF_PERSON);
+    return Stream.of(filled(PERSON), repeating.containsAll(ids) ? repeating : ids)
+        .filter(columns -> !columns.isEmpty())
+        .findFirst()
+        .orElse(devices);
+  }
+
+  /// Returns the columns that identify a device. Long cells are excluded, because a phone describes
+  /// its device in every row, with details that change.
+  private List<Integer> devices() {
+    return filled(DEVICE).stream()
+        .filter(i -> sample.mostly(i, cell -> cell.length() <= LONGEST_LABEL))
+        .toList();
+  }
+
+  private List<Integer> filled(Pattern names) {
+    return sample.named(names).stream()
+        .filter(i -> !sample.cells(i).allMatch(String::isEmpty))
+        .toList();
+  }
+
+  private int first(Pattern names) {
+    return sample.named(names).stream().findFirst().orElse(-1);
+  }
+}

@@ -1,0 +1,226 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.ecg.LeadNames;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.NameWords;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.analysis.template.Units;
+import dev.millrace.tables.AmbiguousFileException;
+import dev.millrace.tables.DateText;
+import dev.millrace.tables.FormatQuestion;
+import dev.millrace.tables.Numbers;
+import dev.millrace.tables.TimeFormat;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Finds the columns that might identify different persons, in a table that has no known person
+/// column.
+///
+/// Any column of recurring words or long numbers is a candidate. A column of small numbers, or one
+/// whose name suggests something else, needs more evidence: it must distinguish rows with the same
+/// time, or the time or a vital sign must jump when its value changes.
+record PersonColumnCandidates(Sample sample, Template template, Header header) {
+  private static final Pattern NO_PERSON =
+      Pattern.compile(
+          ".*(?:status|state|stage|phase|event|quality|activity|position|posture|alarm|comment|note|remark|annotation|marker"
+              + "|source|version|device|sensor|mode|rhythm|type|category|sex|gender|zone|day|step|lap|trend|tag)s?");
+  private static final Pattern NAMES_ID =
+      Pattern.compile("(?i).*(?:id|nr|number|code|key|(?<![a-z])no|#)\\.?");
+  private static final Pattern PLAIN_WORD =
+      Pattern.compile(
+          "(?i)true|false|yes|no|on|off|ok|good|poor|bad|low|high|normal|(?:in)?valid|left|right|[ap]m|[yn]|\\W+");
+  private static final Pattern SMALL_NUMBER = Pattern.compile("\\d{1,4}(?:\\.0)?");
+  private static final Pattern LONG_NUMBER = Pattern.compile("\\d{5,}(?:\\.0)?");
+
+  /// A jump is this many times the usual change from one row to the next.
+  private static final double JUMP = 3;
+
+  private static final int MAX_CHOICES = 5;
+
+  /// Asks the user about candidate columns whose values change within the first rows.
+  ///
+  /// @throws AmbiguousFileException if there are any such columns
+  void check() {
+    List<Integer> possible =
+        labels()
+            .filter(i ->
+                sample.distinct(i) > 1
+                    && sample.distinct(i) * 3 <= sample.rows().size() * 2L
+                    && !followsChannel(i))
+            .filter(i -> separates(i) || (!isAboutOther(i) && (looksLikeName(i) || jumpsWith(i))))
+            .sorted(Comparator.comparing(i -> !separates(i)))
+            .limit(MAX_CHOICES)
+            .toList();
+    if (!possible.isEmpty()) {
+      throw ask(possible);
+    }
+  }
+
+  /// The columns of labels that have one value in all the first rows, and may have another later.
+  List<Integer> constant() {
+    return labels()
+        .filter(i -> sample.distinct(i) == 1 && !isAboutOther(i))
+        .filter(i -> header.wide() || sample.mostly(i, cell -> cell.matches(".*\\d.*")))
+        .toList();
+  }
+
+  AmbiguousFileException ask(List<Integer> columns) {
+    List<String> names = columns.stream().map(header.names()::get).toList();
+    Stream<FormatQuestion.Choice> choices =
+        names.stream()
+            .map(name -> new FormatQuestion.Choice(name, "this column names the persons"));
+    return new AmbiguousFileException(
+        sample.file(),
+        new FormatQuestion(
+            "person",
+            "the rows differ in " + String.join(" and ", names) + ", and may be of several persons",
+            Stream.concat(
+                    choices,
+                    Stream.of(
+                        new FormatQuestion.Choice(Template.NONE, "all rows are of one person")))
+                .toList()));
+  }
+
+  /// The columns in which nearly each row has a word or a whole number that is not a measurement.
+  private Stream<Integer> labels() {
+    var missing = new MissingCodes(template);
+    Predicate<String> isLabel =
+        cell ->
+            SMALL_NUMBER.matcher(cell).matches()
+                || LONG_NUMBER.matcher(cell).matches()
+                || !(cell.isEmpty()
+                    || missing.has(cell, Double.NaN)
+                    || ColumnProfile.isMeasured(cell)
+                    || PLAIN_WORD.matcher(cell).matches()
+                    || DateText.isTime(cell));
+    return header.free().stream()
+        .filter(i -> !isMeasurement(sample.heading(i)) && sample.mostly(i, isLabel))
+        .filter(i -> {
+          Map<String, Boolean> seen = new HashMap<>();
+          return sample.cells(i).filter(cell -> seen.computeIfAbsent(cell, isLabel::test)).count()
+                  * 10
+              >= sample.rows().size() * 9L;
+        });
+  }
+
+  private boolean isMeasurement(Heading heading) {
+    NameWords words = heading.words();
+    return template.listed(heading.name()).isPresent()
+        || heading.withUnitFromName().unit().flatMap(Units::known).isPresent()
+        || words.sign().isPresent()
+        || words.namesIntervals()
+        || words.has(NameWords.Term.TIME, NameWords.Term.DATE)
+        || LeadNames.isLead(heading.name());
+  }
+
+  /// Whether a column distinguishes rows that share a time. Waveform samples also differ within a
+  /// rounded timestamp, but they have more distinct values than a timestamp has rows.
+  private boolean separates(int column) {
+    return !header.time().columns().isEmpty()
+        && sample.separates(header, column)
+        && (looksLikeName(column)
+            || sample.distinct(column) * header.time().distinct(sample)
+                <= 3L * sample.rows().size());
+  }
+
+  private boolean isAboutOther(int column) {
+    Heading heading = sample.heading(column);
+    return heading.matches(NO_PERSON)
+        || (heading.words().has(NameWords.Term.OTHER)
+            && !NAMES_ID.matcher(heading.name()).matches());
+  }
+
+  /// Whether a column's value is determined by the channel, as an item code is.
+  private boolean followsChannel(int column) {
+    return !header.wide()
+        && sample.rows().stream()
+                .map(row -> List.of(row.get(header.channel()), row.get(column)))
+                .distinct()
+                .count()
+            == sample.distinct(header.channel());
+  }
+
+  /// Whether a column looks like names or IDs. Waveform samples are long numbers too, but few of
+  /// them recur.
+  private boolean looksLikeName(int column) {
+    return NAMES_ID.matcher(sample.heading(column).name()).matches()
+        || !sample.mostly(column, Numbers::isNumber)
+        || (sample.mostly(column, LONG_NUMBER.asMatchPredicate())
+            && sample.distinct(column) <= Math.max(20, sample.rows().size() / 20));
+  }
+
+  /// Whether the time or a vital sign jumps when this column changes. The rows of different persons
+  /// come in blocks or alternate, so a column that changes only now and then, like a flag, is
+  /// excluded.
+  private boolean jumpsWith(int column) {
+    List<String> cells = sample.cells(column).toList();
+    long changes =
+        IntStream.range(1, cells.size())
+            .filter(i -> !cells.get(i).equals(cells.get(i - 1)))
+            .count();
+    if (header.wide() && changes >= sample.distinct(column) && changes * 4 < cells.size()) {
+      return false;
+    }
+    List<Integer> signs =
+        header.wide()
+            ? header.free().stream()
+                .filter(
+                    i -> template.column(header.names().get(i)).filter(Column::numeric).isPresent())
+                .toList()
+            : List.of(header.value());
+    double[] times =
+        sample.rows().stream().mapToDouble(row -> roughTime(header.time().text(row))).toArray();
+    return jumps(column, times)
+        || signs.stream().anyMatch(sign -> jumps(column, sample.numbers(sign)));
+  }
+
+  /// Whether values change much more from one label to another than within one. The rows of the
+  /// labels may alternate.
+  private boolean jumps(int column, double[] values) {
+    Map<List<String>, Integer> lastOfSeries = new HashMap<>();
+    Map<List<Object>, Integer> lastOfLabel = new HashMap<>();
+    List<Double> between = new ArrayList<>();
+    DoubleSummaryStatistics within = new DoubleSummaryStatistics();
+    for (int i = 0; i < values.length; i++) {
+      if (Double.isNaN(values[i])) {
+        continue;
+      }
+      List<String> row = sample.rows().get(i);
+      Integer before = lastOfSeries.put(header.series(row), i);
+      Integer ownBefore = lastOfLabel.put(List.of(header.series(row), row.get(column)), i);
+      if (before != null && !before.equals(ownBefore)) {
+        between.add(Math.abs(values[i] - values[before]));
+      }
+      if (ownBefore != null) {
+        within.accept(Math.abs(values[i] - values[ownBefore]));
+      }
+    }
+    double jump = JUMP * Math.max(1, within.getAverage());
+    return within.getCount() > 0
+        && between.stream().filter(change -> change > jump).count() * 2 > between.size();
+  }
+
+  /// Returns an approximate time in an arbitrary unit, for use before the clock's format is known.
+  /// Returns NaN if the text is not a time.
+  private static double roughTime(String text) {
+    DateText date = DateText.parse(text);
+    if (date != null) {
+      return Stream.of(TimeFormat.DAY_FIRST, TimeFormat.MONTH_FIRST)
+          .mapToLong(date::in)
+          .filter(micros -> micros != DateText.NONE)
+          .mapToDouble(micros -> (double) micros)
+          .findFirst()
+          .orElse(Double.NaN);
+    }
+    long ofDay = DateText.timeOfDay(text);
+    return ofDay >= 0 ? (double) ofDay : 1e6 * Numbers.parse(text.replace(',', '.'), '.');
+  }
+}

@@ -1,0 +1,144 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.NameWords;
+import dev.millrace.analysis.template.OptionalSigns;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.analysis.template.Units;
+import dev.millrace.tables.Table;
+import dev.millrace.tables.TimeFormat;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// Everything that was read from a table in order to decide its layout: the title, a sample of
+/// rows, the header and the column profiles.
+///
+/// @param measured the columns of a wide table that hold measurements: those that have no role, and
+///   are not IDs or additional times
+record TableScan(
+    Table table,
+    Template template,
+    Title title,
+    Sample sample,
+    Header header,
+    TableScanner scanner,
+    List<Integer> measured) {
+  private static final int MAX_COLUMNS_WITH_HINT = 20;
+  private static final int MIN_LINES = 2000;
+  private static final Map<String, Pattern> HOMONYMS =
+      Map.of("hf", Pattern.compile("lf"), "pr", Pattern.compile("qrs.*|qtc?"));
+
+  static TableScan of(
+      Table table, Title title, Template template, Layout.Depth depth, Runnable check)
+      throws IOException {
+    Sample sample = Sample.of(table, title.headings(table), check);
+    Header header = new ColumnRoles(sample, template).header();
+    var scanner = new TableScanner(table, header, template);
+    scanner.read(table.start().lastLine() + MIN_LINES, depth, check);
+    List<Integer> free = header.free();
+    return new TableScan(
+        table,
+        template,
+        title,
+        sample,
+        header,
+        scanner,
+        free.stream()
+            .filter(i ->
+                header.wide()
+                    && !TimeColumns.countsItsUnit(sample, i)
+                    && (free.size() == 1
+                        || template
+                            .listed(header.names().get(i))
+                            .filter(Column::numeric)
+                            .isPresent()
+                        || !isAuxiliary(sample, i)))
+            .toList());
+  }
+
+  private static boolean isAuxiliary(Sample sample, int column) {
+    Heading heading = sample.heading(column);
+    boolean rises = sample.steps(column, step -> step >= 0) > 0.95;
+    return ColumnRoles.isIdentifier(heading)
+        || (rises && heading.words().has(NameWords.Term.TIME, NameWords.Term.DATE))
+        || (heading.saysNothing()
+            && ((column == 0 && sample.counts(column))
+                || (rises && sample.numbers(column)[0] > 1e6)));
+  }
+
+  String file() {
+    return table.file();
+  }
+
+  /// Returns the file's name as a hint for a column, if that column is the only numeric one and has
+  /// an uninformative name.
+  Optional<String> hint(int column) {
+    return measured.size() < MAX_COLUMNS_WITH_HINT
+            && sample.heading(column).saysNothing()
+            && numeric().equals(List.of(column))
+        ? Optional.of(file().replaceFirst("(?:\\.\\w{2,4}){1,2}$", ""))
+        : Optional.empty();
+  }
+
+  /// The measured columns that have numbers.
+  List<Integer> numeric() {
+    return measured.stream().filter(i -> scanner.column(i).hasNumbers()).toList();
+  }
+
+  /// The name that says the most about a column.
+  String bestName(int column) {
+    return hint(column).orElse(sample.heading(column).name());
+  }
+
+  /// Whether other columns show that the short name of a sign means something else: HF beside LF is
+  /// a band of the spectrum, and PR beside QRS is a duration.
+  boolean isHomonym(int column) {
+    Pattern neighbour = HOMONYMS.get(Column.fold(sample.heading(column).written()));
+    return neighbour != null && !sample.named(neighbour).isEmpty();
+  }
+
+  /// Returns the time unit of a column if its values could be RR intervals.
+  Optional<TimeFormat> intervalUnit(int column) {
+    ColumnProfile profile = scanner.column(column);
+    Optional<String> unit = sample.heading(column).unit().flatMap(Units::known);
+    if (unit.isPresent() && unit.flatMap(Units::ofTime).isEmpty()) {
+      return Optional.empty();
+    }
+    if (profile.mostlyBetween(250, 2000)) {
+      return Optional.of(TimeFormat.MILLISECONDS);
+    }
+    return profile.mostlyBetween(0.25, 2) ? Optional.of(TimeFormat.SECONDS) : Optional.empty();
+  }
+
+  /// Returns the columns that could contain RR intervals, starting with those whose names say so.
+  List<Integer> intervals() {
+    return numeric().stream()
+        .filter(i ->
+            intervalUnit(i).isPresent()
+                && (namesIntervals(i)
+                    || (sample.heading(i).saysNothing()
+                        && scanner.column(i).values().distinct().count() > 1)
+                    || measured.size() == 1))
+        .sorted(Comparator.comparing(i -> !namesIntervals(i)))
+        .toList();
+  }
+
+  boolean namesIntervals(int column) {
+    Heading heading = sample.heading(column);
+    if (template
+        .listed(heading.written())
+        .or(() -> template.listed(heading.name()))
+        .filter(listed -> listed.name().equals(OptionalSigns.INTERVALS))
+        .isPresent()) {
+      return true;
+    }
+    // In a file name, any one matching word is enough.
+    return hint(column)
+        .map(name -> NameWords.of(name).has(NameWords.Term.RR, NameWords.Term.BEAT_INTERVAL))
+        .orElseGet(() -> heading.words().namesIntervals());
+  }
+}

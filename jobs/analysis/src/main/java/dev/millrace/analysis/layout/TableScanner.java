@@ -1,0 +1,114 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.clock.TimeFormatDetector;
+import dev.millrace.analysis.template.Quantity;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.tables.DecimalMark;
+import dev.millrace.tables.Numbers;
+import dev.millrace.tables.Table;
+import dev.millrace.tables.UnreadableTableException;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/// Reads a table until its decimal mark, its clock and the content of each column are known. Not
+/// thread-safe.
+final class TableScanner {
+  private final Table table;
+  private final Header header;
+  private final boolean clockStated;
+  private final MissingCodes missing;
+  private final DecimalMark decimal;
+  private final TimeFormatDetector clock;
+  private final Map<Integer, ColumnProfile> columns = new LinkedHashMap<>();
+  private final Map<Header.Item, ColumnProfile> items = new LinkedHashMap<>();
+
+  TableScanner(Table table, Header header, Template template) {
+    this.table = table;
+    this.header = header;
+    this.clockStated = template.clock().flatMap(Template.Timing::format).isPresent();
+    this.missing = new MissingCodes(template);
+    this.decimal = new DecimalMark(table.dialect());
+    this.clock = new TimeFormatDetector(table.file());
+    header.free().forEach(column -> columns.put(column, new ColumnProfile()));
+  }
+
+  /// Reads rows until nothing remains undetermined.
+  ///
+  /// @param leastLine all rows up to this line are always read
+  void read(long leastLine, Layout.Depth depth, Runnable check) throws IOException {
+    try (Table.Cursor cursor = table.open(check)) {
+      for (Table.Row row; (row = cursor.next()) != null; ) {
+        boolean late = row.line().number() > leastLine;
+        if (late && settled(depth)) {
+          return;
+        }
+        if (row.isData()) {
+          decimal.addRow(row);
+          List<String> cells = row.cells();
+          if (cells != null) {
+            add(row.line().number(), cells, late);
+          }
+        }
+      }
+    }
+  }
+
+  /// Whether reading can stop. A table with one row per measurement may introduce a new item in any
+  /// row, so a complete survey reads all of it.
+  private boolean settled(Layout.Depth depth) {
+    return decimal.settled()
+        && (clockStated || clock.settled())
+        && (depth == Layout.Depth.QUESTIONS
+            || (header.wide() && columns.values().stream().noneMatch(ColumnProfile::open)));
+  }
+
+  private void add(long line, List<String> cells, boolean late) {
+    if (!late || !(clockStated || clock.settled())) {
+      String time = header.time().text(cells);
+      clock.add(line, time);
+      Quantity.of(time).ifPresent(number -> decimal.addNumber(line, number.number()));
+    }
+    if (header.wide()) {
+      columns.forEach((column, profile) -> add(line, cells.get(column), profile));
+      return;
+    }
+    add(
+        line,
+        cells.get(header.value()),
+        items.computeIfAbsent(header.item(cells), _ -> new ColumnProfile()));
+    if (items.size() > Table.MAX_COLUMNS) {
+      throw new UnreadableTableException(
+          table.file(), "it has more than 4,096 channels", "check which column names them");
+    }
+  }
+
+  private void add(long line, String cell, ColumnProfile profile) {
+    if (profile.full()) {
+      if (!decimal.settled() && Numbers.isNumber(cell)) {
+        decimal.addNumber(line, cell);
+      }
+    } else if (!cell.isEmpty() && !missing.has(cell, Numbers.parse(cell, '.'))) {
+      profile.add(cell).ifPresent(number -> decimal.addNumber(line, number));
+    }
+  }
+
+  DecimalMark decimal() {
+    return decimal;
+  }
+
+  TimeFormatDetector clock() {
+    return clock;
+  }
+
+  /// The profile of a column that has no role.
+  ColumnProfile column(int column) {
+    return Objects.requireNonNull(columns.get(column));
+  }
+
+  Map<Header.Item, ColumnProfile> items() {
+    return items;
+  }
+}

@@ -1,0 +1,110 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.clock.RowClock;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.tables.AmbiguousFileException;
+import dev.millrace.tables.DecimalMark;
+import dev.millrace.tables.Dialect;
+import dev.millrace.tables.FormatQuestion;
+import dev.millrace.tables.Source;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/// A template proposed for a file, with the questions that the file leaves open.
+///
+/// @param template the proposed template, which omits any settings that are ambiguous
+/// @param preview present only if the file is a table whose columns were identified
+public record TemplateProposal(
+    Template template, List<FormatQuestion> questions, Optional<Preview> preview) {
+  /// If a table has more columns than this, those without rules are omitted to keep the template
+  /// small enough.
+  private static final int MAX_COLUMNS = 256;
+
+  /// Completes a template from a table.
+  ///
+  /// @throws UnreadableTableException when the file is not a table
+  public static TemplateProposal of(Source file, Template given, Layout.Depth depth)
+      throws IOException {
+    try {
+      Layout layout =
+          Layout.detect(file.name(), OtherFormats.openTable(file, given), given, depth, () -> {});
+      return new TemplateProposal(
+          complete(layout), layout.questions(), Optional.of(Preview.of(layout)));
+    } catch (AmbiguousFileException e) {
+      return new TemplateProposal(given, e.questions(), Optional.empty());
+    }
+  }
+
+  private static Template complete(Layout layout) {
+    Template given = layout.template();
+    Header header = layout.header();
+    List<String> names = header.names();
+    Dialect dialect = layout.table().dialect();
+    DecimalMark decimal = layout.scan().scanner().decimal();
+    return new Template(
+        1,
+        given.name(),
+        Optional.of(
+            new Dialect(
+                dialect.separator(),
+                decimal.question().isEmpty()
+                    ? Optional.of(decimal.mark() == ',' ? "comma" : "point")
+                    : Optional.empty(),
+                dialect.encoding(),
+                dialect.sheet())),
+        Optional.of(clock(layout)),
+        header.wide()
+            ? Optional.empty()
+            : Optional.of(
+                new Template.Measurements(
+                    Optional.of(names.get(header.channel())),
+                    Optional.of(names.get(header.value())),
+                    Optional.of(header.unit()).filter(i -> i >= 0).map(names::get))),
+        header.person().isEmpty()
+            ? given.person()
+            : header.person().stream().map(names::get).toList(),
+        header.wide() ? columns(layout.fields().all()) : given.columns(),
+        given.missing(),
+        given
+            .duplicates()
+            .or(() ->
+                Optional.of(
+                    new Template.Duplicates(
+                        header.key().stream().map(names::get).toList(),
+                        Optional.of(Template.Conflict.FIRST)))),
+        given.algorithm(),
+        Optional.of(given.damageThreshold()),
+        given.files());
+  }
+
+  private static List<Column> columns(List<Field> fields) {
+    return fields.stream()
+        .filter(field -> field.hasRules() || fields.size() <= MAX_COLUMNS)
+        .map(field ->
+            field.hasRules() && !field.listed()
+                ? field.column().withAlias(field.source())
+                : field.column())
+        .toList();
+  }
+
+  private static Template.Timing clock(Layout layout) {
+    Optional<Template.Timing> given = layout.template().clock();
+    TimeColumns time = layout.header().time();
+    List<String> names =
+        !time.columns().isEmpty() && time.canBeStated()
+            ? time.columns().stream().map(layout.header().names()::get).toList()
+            : List.of();
+    return new Template.Timing(
+        names.isEmpty() ? given.flatMap(Template.Timing::column) : Optional.of(names.getLast()),
+        names.size() == 2 ? Optional.of(names.getFirst()) : Optional.empty(),
+        layout
+            .timing()
+            .map(Timing::clock)
+            .filter(clock -> clock.basis() == RowClock.Basis.TIMES)
+            .map(RowClock::format),
+        given.flatMap(Template.Timing::zone),
+        given.flatMap(Template.Timing::rate));
+  }
+}

@@ -1,0 +1,341 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.report.Warning;
+import dev.millrace.analysis.template.BuiltIn;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.NameWords;
+import dev.millrace.analysis.template.OptionalSigns;
+import dev.millrace.analysis.template.OxygenUnit;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.analysis.template.Units;
+import dev.millrace.tables.CsvWriter;
+import dev.millrace.tables.FormatQuestion;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
+
+/// Decides which vital sign a column or item represents, and in which unit. A name that is only
+/// partly recognized is accepted only if the values are plausible for that sign.
+///
+/// @param warnings receives any assumptions that were made
+record VitalSignResolver(Template template, Consumer<Warning> warnings) {
+  /// Matches the names of wearable devices, whose temperature readings are far below that of a
+  /// healthy body.
+  private static final Pattern OF_DEVICE =
+      Pattern.compile("(?i)(?<![a-z])(?:ring|watch|band|patch|strap|case)");
+
+  private static final List<String> PRESSURE_PARTS = List.of("Sys", "Dias", "Mean");
+  private static final Pattern ASKS_FOR_OXYGEN = Pattern.compile("(?i).*(?:^on|supp|\\?|y/n).*");
+  private static final List<Field.Scale> SCALES =
+      DoubleStream.of(0.1, 0.01, 0.001).mapToObj(factor -> new Field.Scale(factor, 0)).toList();
+  private static final Field.Scale FROM_FRACTION = new Field.Scale(100, 0);
+  private static final Field.Scale FROM_KELVIN = new Field.Scale(1, -273.15);
+
+  /// Returns one field, or two or three for a blood pressure such as `120/80`.
+  ///
+  /// @param hint words to use in place of an uninformative column name
+  List<Field> of(Heading written, ColumnProfile profile, Optional<String> hint) {
+    Heading heading = written.unit().isPresent() ? written : written.withUnit(profile.unit());
+    NameWords words = hint.map(NameWords::of).orElseGet(heading::words);
+    Optional<Column> listed =
+        template
+            .listed(heading.written())
+            .or(() ->
+                template
+                    .listed(withoutUnit(heading).name())
+                    .filter(column -> !words.has(NameWords.Term.OTHER) || !isStandard(column)));
+    if (profile.pressureParts() > 0
+        && listed.isEmpty()
+        && !words.has(NameWords.Term.OTHER)
+        && (words.namesPressure() || profile.mostlyBetween(40, 300))) {
+      return pressures(heading, words.pressurePrefix(), profile.pressureParts());
+    }
+    if (profile.mostlyTwos()
+        && listed.isEmpty()
+        && words.namesPressure()
+        && words.sign().isEmpty()
+        && !words.has(NameWords.Term.OTHER)) {
+      return pressures(heading, words.pressurePrefix(), 2);
+    }
+    Optional<Column> found = listed.or(() -> words.sign().flatMap(template::listed));
+    boolean sure = listed.isPresent() || (words.understood() && hint.isEmpty());
+    if (found.flatMap(Column::news2).equals(Optional.of(Column.Parameter.OXYGEN))) {
+      // Unless the name says that the oxygen is inspired, a pressure may be the partial pressure in
+      // the blood.
+      if (OxygenUnit.of(heading.name(), heading.unit()).isPressure()
+          && !words.has(NameWords.Term.SUPPLY)) {
+        return List.of(plain(heading, profile));
+      }
+      if (words.has(NameWords.Term.SUPPLY)
+          || !profile.numeric()
+          || !profile.mostlyBetween(80, 100)) {
+        return List.of(
+            sure
+                ? oxygen(heading, found.orElseThrow(), profile, listed.isPresent())
+                : plain(heading, profile));
+      }
+      found = template.listed("SpO2");
+      listed = Optional.empty();
+      sure = false;
+    }
+    if (found.isEmpty()
+        || (listed.isEmpty()
+            && found.get().numeric()
+            && !profile.numeric()
+            && !profile.hasNumbers())) {
+      return List.of(plain(heading, profile));
+    }
+    Optional<Field> field = inUnit(heading, found.get(), profile, listed.isPresent());
+    boolean ambiguous =
+        listed.isEmpty() && words.has(NameWords.Term.RR) && profile.values().count() > 0;
+    if (field.isEmpty()
+        || ((!sure || ambiguous)
+            && !isTypical(field.get(), profile)
+            && (ambiguous || !isCritical(field.get(), profile)))) {
+      return List.of(plain(heading, profile));
+    }
+    return List.of(accept(heading, found.get(), field.get(), profile, sure));
+  }
+
+  /// Warns of what was assumed about a sign, and returns its field.
+  private Field accept(
+      Heading heading, Column sign, Field field, ColumnProfile profile, boolean sure) {
+    boolean unusual = isStandard(sign) && isFarTooLow(field, profile);
+    if (!sure || unusual) {
+      String text =
+          "%s is read as %s%s: if that is wrong, add --answer %s"
+              .formatted(
+                  heading.written(),
+                  sign.name(),
+                  unusual
+                      ? ", although most of its values are very low for a person"
+                      : Report.BY_VALUES,
+                  FormatQuestion.quoted("columns." + heading.name() + "=" + Template.NONE));
+      warnings.accept(unusual ? Warning.other(text) : Warning.inferred(heading.name(), text));
+    }
+    if (profile.hasValueAndQuality()) {
+      warnings.accept(
+          Warning.inferred(
+              heading.name(),
+              heading.written()
+                  + " is read as a value and its quality"
+                  + Report.BY_VALUES
+                  + ": only the first number of a cell counts"));
+      return field.usedAs(Field.Use.FIRST_NUMBER);
+    }
+    return field;
+  }
+
+  /// Splits a unit from the end of a name, unless it is a unit of time. No vital sign is measured
+  /// in minutes, so `HR_min` is a minimum.
+  private static Heading withoutUnit(Heading heading) {
+    Heading split = heading.withUnitFromName();
+    return split.unit().flatMap(Units::ofTime).isPresent() ? heading : split;
+  }
+
+  private static Field plain(Heading heading, ColumnProfile profile) {
+    return Field.plain(
+        heading, profile.numeric() ? Column.Type.NUMBER : Column.Type.TEXT, Field.Use.VALUES);
+  }
+
+  private List<Field> pressures(Heading heading, String prefix, int parts) {
+    return PRESSURE_PARTS.stream()
+        .limit(parts)
+        .map(part ->
+            new Field(
+                heading.name() + " " + part,
+                template
+                    .listed(prefix + part)
+                    .orElseGet(
+                        () -> Column.plain(prefix + part, heading.unit(), Column.Type.NUMBER)),
+                Field.Use.VALUES,
+                Field.Scale.NONE,
+                false))
+        .toList();
+  }
+
+  private Field oxygen(Heading heading, Column column, ColumnProfile profile, boolean listed) {
+    boolean yesOrNo =
+        profile.hasYes()
+            || (profile.onlyN() && ASKS_FOR_OXYGEN.matcher(heading.written()).matches());
+    if (profile.onlyN()) {
+      warnings.accept(
+          Warning.other(
+              "%s has only the code N, which is read as %s: write air or oxygen to be sure"
+                  .formatted(heading.name(), yesOrNo ? "no oxygen" : "a nasal cannula")));
+    }
+    OxygenUnit unit = OxygenUnit.of(heading.name(), heading.unit());
+    Column rules =
+        !listed && profile.onlyNumbers()
+            ? column
+                .with(List.of(), Optional.of(Column.Type.NUMBER))
+                .as(heading.name(), heading.unit(), limit -> limit)
+            : column.as(
+                column.name(), column.unit().or(heading::unit).or(unit::symbol), limit -> limit);
+    if (rules.numeric()
+        && rules.unit().equals(Optional.of("%"))
+        && profile.mostlyBetween(15, 100)) {
+      // Among percentages, 1 is a status code and not the fraction for pure oxygen.
+      rules = rules.withNoSignal(1);
+    }
+    return new Field(
+        heading.written(),
+        rules,
+        yesOrNo ? Field.Use.YES_OR_NO : Field.Use.VALUES,
+        Field.Scale.NONE,
+        listed);
+  }
+
+  /// Returns the field of a sign, or nothing if the unit or the values are not those of the sign.
+  private Optional<Field> inUnit(
+      Heading heading, Column sign, ColumnProfile profile, boolean listed) {
+    Optional<String> written = withoutUnit(heading).unit();
+    Column column = sign.as(sign.name(), sign.unit().or(heading::unit), limit -> limit);
+    String expected = column.unit().flatMap(Units::known).orElse("");
+    String unit =
+        written
+            .flatMap(Units::known)
+            .filter(known -> !known.equals("s") || listed)
+            .orElse(expected);
+    Optional<Column> converted =
+        OptionalSigns.inOtherUnit(sign, written.flatMap(Units::known), profile::mostlyBetween);
+    if (converted.isPresent()) {
+      if (written.flatMap(Units::known).isEmpty()) {
+        warnings.accept(
+            Warning.other(
+                "%s has no unit, and is assumed to be in %s: add the unit to the column name"
+                    .formatted(heading.name(), converted.get().unit().orElseThrow())));
+      }
+      return Optional.of(
+          new Field(
+              heading.written(), converted.get(), Field.Use.VALUES, Field.Scale.NONE, listed));
+    }
+    boolean celsius = expected.equals("°c");
+    Field.Scale scale = Field.Scale.NONE;
+    if (celsius
+        && !unit.equals(expected)
+        && unit.matches("°f|k")
+        && profile.mostlyBetween(25, 45)) {
+      warnings.accept(
+          Warning.inferred(
+              heading.name(),
+              "%s is read in °C%s, although the file says %s"
+                  .formatted(heading.name(), Report.BY_VALUES, written.orElseThrow())));
+    } else if (celsius
+        && (unit.equals("°f") || (isStandard(sign) && profile.mostlyBetween(75, 115)))) {
+      if (!unit.equals("°f")) {
+        warnings.accept(
+            Warning.inferred(heading.name(), heading.name() + " is read in °F" + Report.BY_VALUES));
+      }
+      column =
+          column.as(
+              sign.name(), Optional.of("°F"), degrees -> Math.round(degrees * 180 + 3200) / 100.0);
+    } else if (celsius && unit.equals("k")) {
+      scale = FROM_KELVIN;
+    } else if (!expected.isEmpty() && !unit.equals(expected)) {
+      if (listed) {
+        warnings.accept(
+            Warning.other(
+                "%s is in %s and not in %s, so its range and its limits are not checked"
+                    .formatted(
+                        heading.name(), written.orElseThrow(), column.unit().orElseThrow())));
+      }
+      return Optional.empty();
+    } else if (isStandard(sign) && profile.mostly(value -> !sign.inRange(value) || value == 1)) {
+      Optional<Field.Scale> fitting = scale(expected, profile);
+      if (fitting.isPresent()) {
+        scale = fitting.get();
+        warnings.accept(
+            Warning.inferred(
+                heading.name(),
+                "%s is converted to %s%s: %s"
+                    .formatted(
+                        heading.name(),
+                        column.unit().orElseThrow(),
+                        Report.BY_VALUES,
+                        example(profile, scale))));
+      } else if (profile.values().filter(value -> !sign.inRange(value)).distinct().count() > 3) {
+        warnings.accept(
+            Warning.other(
+                "most values of %s are not possible for %s: it has another unit or meaning, and is not checked"
+                    .formatted(heading.name(), sign.name())));
+        return Optional.empty();
+      }
+    }
+    return Optional.of(new Field(heading.written(), column, Field.Use.VALUES, scale, listed));
+  }
+
+  /// Whether a column has a built-in range. A range that the user has set is applied regardless of
+  /// the values.
+  private static boolean isStandard(Column column) {
+    return column.min().isPresent()
+        && column.outside().isEmpty()
+        && BuiltIn.STANDARD.columns().stream()
+            .anyMatch(
+                usual -> usual.min().equals(column.min()) && usual.max().equals(column.max()));
+  }
+
+  /// Finds a conversion that brings most values into the expected range. Only saturations and
+  /// temperatures have a range narrow enough for this.
+  private static Optional<Field.Scale> scale(String unit, ColumnProfile profile) {
+    boolean percent = unit.equals("%");
+    if (!percent && !unit.equals("°c")) {
+      return Optional.empty();
+    }
+    return Stream.concat(Stream.of(percent ? FROM_FRACTION : FROM_KELVIN), SCALES.stream())
+        .filter(scale ->
+            profile.mostly(value ->
+                scale.apply(value) >= (percent ? 40 : 28)
+                    && scale.apply(value) <= (percent ? 100 : 43)))
+        .findFirst();
+  }
+
+  private static String example(ColumnProfile profile, Field.Scale scale) {
+    double value = profile.values().findFirst().orElseThrow();
+    return CsvWriter.plain(value) + " becomes " + CsvWriter.plain(scale.apply(value));
+  }
+
+  /// Whether a temperature is too low for a person. A watch also labels the air temperature
+  /// `temperature`.
+  private static boolean isFarTooLow(Field field, ColumnProfile profile) {
+    return field.scale().equals(Field.Scale.NONE)
+        && field.column().news2().equals(Optional.of(Column.Parameter.TEMPERATURE))
+        && (profile.mostlyBetween(10, 34) || profile.mostlyBetween(50, 93));
+  }
+
+  private static boolean isTypical(Field field, ColumnProfile profile) {
+    return !field.scale().equals(Field.Scale.NONE)
+        || profile.mostly(value -> isTypical(field.column(), value));
+  }
+
+  /// Whether the values are plausible for a critically ill person. Such values must not prevent a
+  /// vital sign from being recognized.
+  private static boolean isCritical(Field field, ColumnProfile profile) {
+    return switch (field.column().news2().orElse(null)) {
+      case PULSE, SYSTOLIC -> profile.mostlyBetween(15, 300);
+      case SPO2 -> profile.mostlyBetween(20, 100);
+      case RESPIRATION -> profile.mostlyBetween(2, 90);
+      case TEMPERATURE ->
+          profile.mostlyBetween(28, 45) && !OF_DEVICE.matcher(field.source()).find();
+      case OXYGEN, CONSCIOUSNESS -> false;
+      case null -> profile.mostlyBetween(15, 250);
+    };
+  }
+
+  /// Whether a value is typical of a vital sign.
+  static boolean isTypical(Column sign, double value) {
+    return switch (sign.news2().orElse(null)) {
+      case PULSE -> value >= 30 && value <= 220;
+      case RESPIRATION -> value >= 3 && value <= 70;
+      case SPO2 -> value >= 70 && value <= 100;
+      case SYSTOLIC -> value >= 60 && value <= 260;
+      case TEMPERATURE -> (value >= 34 && value <= 43) || (value >= 93 && value <= 110);
+      case OXYGEN, CONSCIOUSNESS -> false;
+      case null -> value >= 35 && value <= 180;
+    };
+  }
+}

@@ -1,0 +1,87 @@
+package dev.millrace.analysis.qrs;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Removes waves that were detected as beats only because no real beat is nearby: the P waves and
+/// noise during a ventricular standstill (asystole). An instance follows one lead from block to
+/// block. Not thread-safe.
+///
+/// The detector adapts to the largest nearby waves, so that it can follow a lead whose amplitude
+/// drops. Each run of weak waves is therefore compared with the beats on either side of it. See
+/// `docs/design/analysis.md`.
+final class AsystoleFilter {
+  /// A wave is weak below this share of the strength of the beats beside it.
+  private static final double WEAK = 0.5;
+
+  /// Weak waves in a shorter period are kept, because removing them would not create a pause.
+  private static final double MIN_SECONDS = 3;
+
+  private static final int MODEL_BEATS = 15;
+  private static final int MIN_MODEL_BEATS = 3;
+
+  /// A model of the last beats before a standstill that continues past the end of the previous
+  /// block.
+  private @Nullable BeatModel carried;
+
+  /// Filters the waves of the next block, returning those that are beats.
+  List<Candidate> removeFrom(List<Candidate> waves, LeadSamples samples) {
+    List<Candidate> beats =
+        new ArrayList<>(
+            scan(scan(afterCarried(waves, samples), samples).reversed(), samples).reversed());
+    if (beats.size() >= MIN_MODEL_BEATS) {
+      carried =
+          samples.seconds() - beats.getLast().seconds() < MIN_SECONDS
+              ? null
+              : new BeatModel(last(beats), samples);
+    }
+    return beats;
+  }
+
+  private List<Candidate> afterCarried(List<Candidate> waves, LeadSamples samples) {
+    BeatModel model = carried;
+    if (model == null) {
+      return waves;
+    }
+    List<Candidate> weak =
+        waves.stream().takeWhile(wave -> wave.strength() < WEAK * model.strength).toList();
+    return Stream.concat(model.beatsAmong(weak, samples).stream(), waves.stream().skip(weak.size()))
+        .toList();
+  }
+
+  private static List<Candidate> last(List<Candidate> beats) {
+    return beats.subList(Math.max(0, beats.size() - MODEL_BEATS), beats.size());
+  }
+
+  /// Compares each run of weak waves with the beats that precede it in the list.
+  private static List<Candidate> scan(List<Candidate> waves, LeadSamples samples) {
+    List<Candidate> kept = new ArrayList<>();
+    for (int from = 0, to; from < waves.size(); from = to) {
+      List<Candidate> models = last(kept);
+      to = from;
+      while (to < waves.size() && isWeak(waves.get(to), models)) {
+        to++;
+      }
+      if (to > from
+          && Math.abs(
+                  waves.get(Math.min(to, waves.size() - 1)).seconds() - models.getLast().seconds())
+              >= MIN_SECONDS) {
+        kept.addAll(new BeatModel(models, samples).beatsAmong(waves.subList(from, to), samples));
+      } else {
+        to = Math.max(to, from + 1);
+        kept.addAll(waves.subList(from, to));
+      }
+    }
+    return kept;
+  }
+
+  private static boolean isWeak(Candidate wave, List<Candidate> models) {
+    int stronger = 0;
+    for (int i = 0; i < models.size(); i++) {
+      stronger += wave.strength() < WEAK * models.get(i).strength() ? 1 : 0;
+    }
+    return stronger >= MIN_MODEL_BEATS && 4 * stronger > models.size();
+  }
+}

@@ -1,0 +1,139 @@
+package dev.millrace.analysis.qrs;
+
+import java.util.Arrays;
+import java.util.BitSet;
+
+/// The samples of one lead in one block. Times are seconds from the start of the block.
+final class LeadSamples {
+  /// The frequency band used to locate a wave and measure its shape.
+  private static final double LOW_HERTZ = 2;
+
+  private static final double HIGH_HERTZ = 25;
+
+  private static final double SMOOTH_SECONDS = 0.02;
+
+  final double hertz;
+
+  /// The unfiltered samples. A missing sample has the value of the one before.
+  final double[] samples;
+
+  /// The samples with baseline wander and high-frequency noise filtered out.
+  final double[] wave;
+
+  /// The samples at which this lead is missing or flat, while another one is not.
+  final BitSet absent = new BitSet();
+
+  /// @param samples the raw samples, which are modified in place; NaN marks a missing sample
+  LeadSamples(double[] samples, double hertz) {
+    this.hertz = hertz;
+    this.samples = samples;
+    if (mayHaveAbsences()) {
+      markAbsent();
+      bridge();
+    } else {
+      double first = samples[0];
+      for (int i = 0; i < samples.length; i++) {
+        samples[i] -= first;
+      }
+    }
+    this.wave = BandPass.apply(samples, hertz, LOW_HERTZ, HIGH_HERTZ);
+  }
+
+  double seconds() {
+    return samples.length / hertz;
+  }
+
+  /// The sample that is nearest to a time.
+  int index(double seconds) {
+    return Math.clamp((int) (seconds * hertz + 0.5), 0, samples.length - 1);
+  }
+
+  double at(double seconds) {
+    return samples[index(seconds)];
+  }
+
+  /// The mean of the samples within 20 ms around a time.
+  double smooth(double seconds) {
+    int from = index(seconds - SMOOTH_SECONDS / 2);
+    int to = index(seconds + SMOOTH_SECONDS / 2);
+    double sum = 0;
+    for (int i = from; i <= to; i++) {
+      sum += samples[i];
+    }
+    return sum / (to - from + 1);
+  }
+
+  /// Values of the wave at even steps, interpolated between samples.
+  double[] points(double fromSeconds, double stepSeconds, int count) {
+    double[] points = new double[count];
+    int last = wave.length - 1;
+    for (int i = 0; i < count; i++) {
+      double place = (fromSeconds + i * stepSeconds) * hertz;
+      int left = (int) place;
+      points[i] =
+          place < 0 || left >= last
+              ? wave[place < 0 ? 0 : last]
+              : wave[left] + (place - left) * (wave[left + 1] - wave[left]);
+    }
+    return points;
+  }
+
+  /// Returns the peak-to-peak amplitude within a time range.
+  double range(double fromSeconds, double toSeconds) {
+    double low = Double.POSITIVE_INFINITY;
+    double high = Double.NEGATIVE_INFINITY;
+    for (int i = index(fromSeconds), last = index(toSeconds); i <= last; i++) {
+      low = samples[i] < low ? samples[i] : low;
+      high = samples[i] > high ? samples[i] : high;
+    }
+    return high - low;
+  }
+
+  /// A quick test for missing samples or a flat line. It checks steps of half the minimum flat
+  /// length, so any flat line fills at least one step.
+  private boolean mayHaveAbsences() {
+    for (double sample : samples) {
+      if (Double.isNaN(sample)) {
+        return true;
+      }
+    }
+    int step = (int) (QrsFinder.FLAT_SECONDS * hertz / 2);
+    for (int i = 0; i + step < samples.length; i += step) {
+      if (Arrays.equals(samples, i, i + step - 1, samples, i + 1, i + step)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void markAbsent() {
+    int bridged = (int) (QrsFinder.BRIDGED_SECONDS * hertz) + 1;
+    int from = 0;
+    for (int i = 1; i <= samples.length; i++) {
+      boolean missing = Double.isNaN(samples[from]);
+      if (i == samples.length
+          || (missing ? !Double.isNaN(samples[i]) : samples[i] != samples[from])) {
+        if (i - from > bridged && (missing || i - from >= QrsFinder.FLAT_SECONDS * hertz)) {
+          absent.set(from, i);
+        }
+        from = i;
+      }
+    }
+  }
+
+  /// Fills in absences, and shifts the following samples so that the lead continues at its previous
+  /// level. A step would look like a beat.
+  private void bridge() {
+    double last = 0;
+    double offset = Double.NaN;
+    for (int i = 0; i < samples.length; i++) {
+      if (absent.get(i)) {
+        offset = Double.NaN;
+      } else if (!Double.isNaN(samples[i])) {
+        offset = Double.isNaN(offset) ? last - samples[i] : offset;
+        last = samples[i] + offset;
+      }
+      samples[i] = last;
+    }
+  }
+}

@@ -1,0 +1,160 @@
+package dev.millrace.analysis.signal;
+
+import dev.millrace.analysis.chart.ChartWriter;
+import dev.millrace.analysis.io.Output;
+import dev.millrace.analysis.report.ChannelCounter;
+import dev.millrace.analysis.report.Findings;
+import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.Template;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Cleans, counts and charts the samples of one channel of a recording with waveforms. Not
+/// thread-safe.
+final class ChannelProcessor {
+  final Channel channel;
+  final int decimals;
+  private final boolean sign;
+  private final Column.Outside outside;
+  private final double min;
+  private final double max;
+  private final double[] noSignal;
+  private final ChannelCounter counter;
+  private final @Nullable ChartWriter chart;
+  private boolean complete;
+
+  /// @param sign whether the channel is a vital sign, which already has a chart
+  /// @param signs the statistics of all vital signs
+  ChannelProcessor(
+      Channel channel,
+      boolean sign,
+      Map<String, Report.Sign> signs,
+      Template template,
+      Output output,
+      Findings findings) {
+    this.channel = channel;
+    this.sign = sign;
+    this.decimals = NumberRows.decimals(channel.resolution());
+    String unit = channel.unit();
+    Optional<Column> column =
+        template
+            .column(channel.name())
+            .filter(one -> sign || one.unit().orElse(unit).equalsIgnoreCase(unit));
+    Optional<Column> range = column.filter(one -> !sign || !hasOtherUnit(one, signs));
+    this.min = range.flatMap(Column::min).orElse(Double.NEGATIVE_INFINITY) - channel.halfStep();
+    this.max = range.flatMap(Column::max).orElse(Double.POSITIVE_INFINITY) + channel.halfStep();
+    this.outside = column.flatMap(Column::outside).orElse(Column.Outside.DROP);
+    this.noSignal =
+        column
+            .filter(one -> one.noSignalWith().isEmpty())
+            .map(Column::noSignal)
+            .orElse(List.of())
+            .stream()
+            .mapToDouble(Double::doubleValue)
+            .toArray();
+    this.counter = findings.channel(channel.name(), unit);
+    this.chart = sign ? null : new ChartWriter(output, findings.chartFile());
+  }
+
+  /// Whether a vital sign's statistics are in a different unit than the template's range, as with
+  /// temperatures in °F.
+  private boolean hasOtherUnit(Column column, Map<String, Report.Sign> signs) {
+    Report.Sign found = signs.getOrDefault(channel.name(), signs.get(column.name()));
+    return found != null
+        && found.values().flagged() == 0
+        && found.values().mean().filter(mean -> !column.inRange(mean)).isPresent();
+  }
+
+  boolean mayReject() {
+    return outside == Column.Outside.REJECT;
+  }
+
+  boolean rejects(double sample) {
+    return mayReject() && Double.isFinite(sample) && isOutside(sample) && !isNoSignal(sample);
+  }
+
+  /// Counts and charts this channel's cells in a batch of rows. Each cell is replaced in place by
+  /// its cleaned value, or by NaN if it is dropped.
+  void add(double[] seconds, double[] cells, int rows) throws IOException {
+    complete =
+        rows > 0
+            && !sign
+            && noSignal.length == 0
+            && NumberRows.roundAll(
+                cells, rows, decimals, min + channel.halfStep(), max - channel.halfStep());
+    if (complete && chart != null) {
+      counter.addAll(cells, rows);
+      chart.addAll(seconds, cells, rows);
+    } else {
+      clean(cells, rows);
+      draw(seconds, cells, rows);
+    }
+  }
+
+  /// Whether every row of the last batch had an ordinary sample for this channel.
+  boolean wasComplete() {
+    return complete;
+  }
+
+  private void clean(double[] cells, int rows) {
+    for (int row = 0; row < rows; row++) {
+      if (cells[row] != FrameRows.NOT_DUE) {
+        cells[row] =
+            take(NumberRows.round(sign ? channel.shown(cells[row]) : cells[row], decimals));
+      }
+    }
+  }
+
+  private void draw(double[] seconds, double[] cells, int rows) throws IOException {
+    for (int row = 0; chart != null && row < rows; row++) {
+      if (cells[row] != FrameRows.NOT_DUE) {
+        chart.add(seconds[row], cells[row]);
+      }
+    }
+  }
+
+  void beginGap(double seconds) throws IOException {
+    if (chart != null) {
+      chart.add(seconds, Double.NaN);
+    }
+  }
+
+  void finish(Findings findings) throws IOException {
+    if (chart != null) {
+      chart.finish();
+      findings.chart(chart.describe(channel.name(), channel.unit()));
+    }
+  }
+
+  private double take(double value) {
+    if (Double.isNaN(value)) {
+      counter.missing(1);
+    } else if (isNoSignal(value) || (isOutside(value) && outside != Column.Outside.FLAG)) {
+      counter.dropped();
+      return Double.NaN;
+    } else {
+      counter.add(value);
+      if (isOutside(value)) {
+        counter.flagged();
+      }
+    }
+    return value;
+  }
+
+  private boolean isOutside(double value) {
+    return value < min || value > max;
+  }
+
+  private boolean isNoSignal(double value) {
+    for (double code : noSignal) {
+      if (Math.abs(value - code) <= channel.halfStep()) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

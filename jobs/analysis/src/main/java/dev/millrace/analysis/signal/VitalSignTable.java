@@ -1,0 +1,120 @@
+package dev.millrace.analysis.signal;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import dev.millrace.analysis.io.EncryptedSpool;
+import dev.millrace.analysis.io.Output;
+import dev.millrace.analysis.report.Findings;
+import dev.millrace.tables.Rows;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Presents the vital signs of a signal recording as a table, so that they can be analysed like
+/// those in a CSV file. A sign that is stored at a waveform's rate only repeats its values, so the
+/// table keeps just the first value of each second. Not thread-safe.
+final class VitalSignTable implements SignalReader.Frames, Rows.Opener {
+  private final Output output;
+  private final Findings findings;
+  private final FrameRows rows;
+  private final int timeDecimals;
+  private final List<Sign> signs = new ArrayList<>();
+  private final List<String> headings = new ArrayList<>(List.of(Signals.TIME));
+  private final EncryptedSpool spool;
+  private final NumberRows table;
+
+  /// One column.
+  private static final class Sign {
+    final int index;
+    final Channel channel;
+    final int decimals;
+    final boolean fast;
+    double dueSeconds;
+
+    Sign(int index, ChannelRoles roles) {
+      this.index = index;
+      this.channel = roles.channels().get(index);
+      this.decimals = NumberRows.decimals(channel.resolution());
+      this.fast = roles.hertz(index) > ChannelRoles.FASTEST_TREND_HERTZ;
+    }
+
+    boolean isDue(double seconds, double[] values) {
+      return values[index] != FrameRows.NOT_DUE && (!fast || seconds >= dueSeconds);
+    }
+  }
+
+  /// Reads all frames.
+  VitalSignTable(SignalReader reader, ChannelRoles roles, Output output, Findings findings)
+      throws IOException {
+    this.output = output;
+    this.findings = findings;
+    this.rows = new FrameRows(roles.channels(), reader.framesPerSecond());
+    this.timeDecimals = rows.timeDecimals();
+    for (int index : roles.signs()) {
+      signs.add(new Sign(index, roles));
+      headings.add(signs.getLast().channel.heading());
+    }
+    this.spool = output.scratch();
+    this.table = new NumberRows(spool);
+    reader.read(this);
+    table.flush();
+  }
+
+  @Override
+  public void frame(double frameSeconds, double[] frame) throws IOException {
+    rows.split(frameSeconds, frame, this::row);
+  }
+
+  private void row(double exactSeconds, double[] values) throws IOException {
+    double seconds = NumberRows.round(exactSeconds, timeDecimals);
+    boolean due = false;
+    for (Sign sign : signs) {
+      due |= sign.isDue(seconds, values);
+    }
+    if (!due) {
+      return;
+    }
+    output.check();
+    table.cell(seconds, timeDecimals);
+    for (Sign sign : signs) {
+      double value = Double.NaN;
+      if (sign.isDue(seconds, values)) {
+        value = sign.channel.shown(values[sign.index]);
+        sign.dueSeconds = Math.floor(seconds) + 1;
+      }
+      table.cell(value, sign.decimals);
+    }
+    table.endRow();
+  }
+
+  @Override
+  public void reject(long count, String reason, String place) {
+    findings.rejected(count * rows.rowsPerFrame());
+    findings.warn(count * rows.rowsPerFrame() + " rows were rejected: " + reason + ": " + place);
+  }
+
+  @Override
+  public Rows open() {
+    BufferedReader lines = new BufferedReader(new InputStreamReader(spool.read(), US_ASCII));
+    return new Rows() {
+      private long number;
+
+      @Override
+      public @Nullable Line next() throws IOException {
+        if (++number == 1) {
+          return new Line(number, headings, String.join(",", headings));
+        }
+        String text = lines.readLine();
+        return text == null ? null : new Line(number, List.of(text.split(",", -1)), text);
+      }
+
+      @Override
+      public void close() throws IOException {
+        lines.close();
+      }
+    };
+  }
+}

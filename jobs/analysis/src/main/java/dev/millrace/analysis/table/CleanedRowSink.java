@@ -1,0 +1,262 @@
+package dev.millrace.analysis.table;
+
+import dev.millrace.analysis.clock.TimeWriter;
+import dev.millrace.analysis.io.OrderedWork;
+import dev.millrace.analysis.io.Output;
+import dev.millrace.analysis.layout.Fields;
+import dev.millrace.analysis.layout.Layout;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.analysis.vitals.Algorithm;
+import dev.millrace.analysis.vitals.Cells;
+import dev.millrace.analysis.vitals.EvenRows;
+import dev.millrace.analysis.vitals.Observation;
+import dev.millrace.tables.Numbers;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Receives the rows that are kept, writes them to `cleaned.csv`, and passes the values of each
+/// person and time to the algorithms. Both are done in blocks, on other slots if any are free. Not
+/// thread-safe.
+final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
+  private static final int MAX_ROWS_AT_A_TIME = 256;
+  private static final int BLOCK_BYTES = 1 << 18;
+
+  private final Fields fields;
+  private final RowChangeLog changeLog;
+  private final PulseCodes pulseCodes;
+  private final List<Algorithm> algorithms;
+  private final boolean samples;
+  private final boolean writesCleaned;
+  private final CleanedTable cleaned;
+  private final @Nullable Map<String, Long> rowsByPerson;
+  private final OrderedWork<byte[]> writing;
+  private final OrderedWork<Integer> computing;
+
+  /// Holds, for each field, the values that mean a loose sensor only when another sensor is loose
+  /// too.
+  private final double[][] doubtfulCodes;
+
+  /// The rows of the current block. An entry that carries following rows represents only those
+  /// rows.
+  private List<Reading> rows = new ArrayList<>();
+
+  private List<Moments> moments = new ArrayList<>();
+  private int momentStart;
+  private int blockBytes;
+  private int rowCount;
+  private long damaged;
+
+  /// One or more moments for the algorithms.
+  private interface Moments {
+    void passTo(Algorithm algorithm) throws IOException;
+  }
+
+  /// @param samples whether rows with the same time are successive samples, as opposed to parts of
+  ///   one moment
+  CleanedRowSink(
+      Layout layout,
+      TimeWriter clock,
+      RowChangeLog changeLog,
+      Output output,
+      List<Algorithm> algorithms,
+      boolean samples,
+      OutputStream file)
+      throws IOException {
+    this.fields = layout.fields();
+    this.changeLog = changeLog;
+    this.pulseCodes = new PulseCodes(fields);
+    this.algorithms = algorithms;
+    this.samples = samples;
+    this.writesCleaned = layout.template().writesCleaned();
+    this.rowsByPerson =
+        layout.template().algorithm().flatMap(Template.Algorithm::script).isPresent()
+            ? output.cleanedRows()
+            : null;
+    this.cleaned = new CleanedTable(layout, clock);
+
+    cleaned.writeHeader(file);
+    this.writing = output.inParallel(file::write);
+    this.computing = output.inSequence(changeLog::kept);
+    this.doubtfulCodes =
+        fields.all().stream()
+            .map(field -> field.column().noSignal().stream().mapToDouble(code -> code).toArray())
+            .toArray(double[][]::new);
+  }
+
+  /// The number of kept rows that have text in place of a number.
+  long damaged() {
+    return damaged;
+  }
+
+  @Override
+  public void add(Reading row) throws IOException {
+    if (rows.size() > momentStart
+        && (samples
+            || !row.simultaneous(rows.getLast())
+            || rows.size() - momentStart == MAX_ROWS_AT_A_TIME)) {
+      endMoment();
+      if (blockBytes >= BLOCK_BYTES) {
+        endBlock();
+      }
+    }
+    append(row, 1);
+  }
+
+  @Override
+  public void addFollowing(Reading first, EvenRows following) throws IOException {
+    endMoment();
+    append(first.with(following), following.count());
+    moments.add(algorithm -> algorithm.addAll(first.person(), following));
+    momentStart = rows.size();
+    if (blockBytes >= BLOCK_BYTES) {
+      endBlock();
+    }
+  }
+
+  private void append(Reading row, int count) {
+    rows.add(row);
+    rowCount += count;
+    if (rowsByPerson != null) {
+      rowsByPerson.merge(row.person(), (long) count, Long::sum);
+    }
+    blockBytes += row.heapBytes() + (count - 1) * row.person().length();
+  }
+
+  /// Completes the file and the algorithms, after at least one row.
+  void finish() throws IOException {
+    endMoment();
+    endBlock();
+    writing.finish();
+    computing.finish();
+    for (Algorithm algorithm : algorithms) {
+      algorithm.finish();
+    }
+  }
+
+  private void endMoment() throws IOException {
+    for (int i = momentStart; i < rows.size(); i++) {
+      pulseCodes.add(rows.get(i));
+    }
+    for (int i = momentStart; i < rows.size(); i++) {
+      pulseCodes.drop(rows.get(i));
+      check(rows.get(i));
+    }
+    Reading last = rows.getLast();
+    var observation =
+        new Observation(
+            last.person(),
+            last.micros(),
+            momentStart + 1 == rows.size() ? last.cells() : cellsOfMoment());
+    moments.add(algorithm -> algorithm.add(observation));
+    momentStart = rows.size();
+  }
+
+  private Cells cellsOfMoment() {
+    var all = new Cells(rows.size() - momentStart);
+    for (Reading row : rows.subList(momentStart, rows.size())) {
+      Cells cells = row.cells();
+      for (int i = 0; i < cells.size(); i++) {
+        all.add(cells.field(i), cells.state(i), cells.number(i), cells.text(i));
+      }
+    }
+    return all;
+  }
+
+  private void endBlock() throws IOException {
+    List<Reading> blockRows = rows;
+    List<Moments> blockMoments = moments;
+    int count = rowCount;
+    computing.add(() -> {
+      for (Algorithm algorithm : algorithms) {
+        for (Moments some : blockMoments) {
+          some.passTo(algorithm);
+        }
+      }
+      return count;
+    });
+    if (writesCleaned) {
+      writing.add(() -> cleaned.format(blockRows, count));
+    }
+    rows = new ArrayList<>(blockRows.size());
+    moments = new ArrayList<>(blockMoments.size());
+    momentStart = 0;
+    blockBytes = 0;
+    rowCount = 0;
+  }
+
+  private void check(Reading row) throws IOException {
+    Cells cells = row.cells();
+    boolean text = false;
+    for (int i = 0; i < cells.size(); i++) {
+      for (double code : doubtfulCodes[cells.field(i)]) {
+        if (cells.value(i) == code) {
+          decideCode(row, i);
+        }
+      }
+      if (cells.state(i) != Cells.State.VALUE) {
+        note(row.line(), cells.get(i));
+        text |= cells.state(i) == Cells.State.NOT_A_NUMBER;
+      }
+    }
+    damaged += text ? 1 : 0;
+  }
+
+  private void decideCode(Reading row, int index) {
+    Column column = fields.column(row.cells().field(index));
+    boolean loose =
+        cellsOfMoment().list().stream()
+            .filter(cell -> cell.state() == Cells.State.NO_SIGNAL)
+            .map(cell -> Column.fold(fields.column(cell.field()).name()))
+            .anyMatch(
+                name -> column.noSignalWith().stream().map(Column::fold).anyMatch(name::equals));
+    if (loose) {
+      row.cells().change(index, Cells.State.NO_SIGNAL);
+    } else {
+      changeLog.tally(
+          column.name() + ": kept, but may mean a loose sensor",
+          row.line(),
+          row.cells().get(index).written());
+    }
+  }
+
+  private void note(long line, Cells.Cell cell) throws IOException {
+    Column column = fields.column(cell.field());
+    String reason =
+        switch (cell.state()) {
+          case VALUE, MISSING -> "";
+          case TEXT ->
+              column.numeric()
+                  ? "kept as text, and left out of the figures"
+                  : column.news2().isPresent() && Double.isNaN(cell.number())
+                      ? "not understood, so NEWS2 lacks it"
+                      : "";
+          case INFERRED ->
+              Numbers.isNumber(cell.text())
+                  ? "converted to " + column.unit().orElse("")
+                  : "kept as the end of the scale";
+          case FLAGGED -> "flagged, outside the range";
+          case NO_SIGNAL -> "dropped, no signal";
+          case IMPOSSIBLE -> "dropped, outside the range";
+          case NOT_A_NUMBER -> "dropped, not a number";
+          case OFF_SCALE ->
+              CellReader.isAlarm(cell.text())
+                  ? "dropped, an alarm of the monitor"
+                  : "dropped, beyond the scale of the device";
+        };
+    if (!reason.isEmpty()) {
+      changeLog.value(
+          line, column.name(), reason, cell.text().isEmpty() ? cell.written() : cell.text());
+    }
+  }
+
+  @Override
+  public void close() {
+    computing.close();
+    writing.close();
+  }
+}

@@ -1,0 +1,93 @@
+package dev.millrace.analysis.table;
+
+import dev.millrace.analysis.layout.Field;
+import dev.millrace.analysis.layout.Fields;
+import dev.millrace.analysis.report.Findings;
+import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.vitals.Cells;
+import dev.millrace.analysis.vitals.ChartedTexts;
+import dev.millrace.analysis.vitals.News2;
+import dev.millrace.base.Text;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Inspects rejected rows for abnormal values, so that a recording does not appear normal merely
+/// because its worst rows were rejected. Not thread-safe.
+final class RejectedRowInspector {
+  /// Beyond this many persons, rejected rows are attributed to no one, and so count for everyone.
+  private static final int MAX_PERSONS = 1000;
+
+  private static final int MAX_VALUES = 4;
+  private static final int SHOWN_CHARS = 200;
+
+  /// One way to read a rejected row.
+  record Guess(String person, Cells cells) {}
+
+  private final Fields fields;
+  private final Map<String, Report.SetAside> byPerson = new TreeMap<>();
+
+  RejectedRowInspector(Fields fields) {
+    this.fields = fields;
+  }
+
+  /// Adds a rejected row. Only the interpretations that yield the most plausible values are
+  /// considered.
+  void add(long line, List<Guess> guesses) {
+    long most = guesses.stream().mapToLong(this::possibleValues).max().orElse(0);
+    for (Guess guess : guesses) {
+      String values =
+          possibleValues(guess) < most
+              ? ""
+              : guess.cells.list().stream()
+                  .filter(this::isAbnormal)
+                  .limit(MAX_VALUES)
+                  .map(cell -> fields.column(cell.field()).name() + " " + cell.written())
+                  .collect(Collectors.joining(", "));
+      if (!values.isEmpty()) {
+        String person =
+            byPerson.size() < MAX_PERSONS && guess.person.length() <= SHOWN_CHARS
+                ? guess.person
+                : "";
+        byPerson.merge(
+            person,
+            new Report.SetAside(person, 1, line, Text.printable(values, SHOWN_CHARS)),
+            (first, _) ->
+                new Report.SetAside(person, first.rows() + 1, first.line(), first.values()));
+        return;
+      }
+    }
+  }
+
+  private long possibleValues(Guess guess) {
+    return IntStream.range(0, guess.cells.size())
+        .filter(i -> !Double.isNaN(guess.cells.value(i)))
+        .count();
+  }
+
+  private boolean isAbnormal(Cells.Cell cell) {
+    Field field = fields.all().get(cell.field());
+    Column column = field.column();
+    double value = cell.number();
+    if (field.use().intervals()) {
+      double seconds = field.use() == Field.Use.SECOND_INTERVALS ? value : value / 1000;
+      return seconds > 0 && (seconds < 0.6 || seconds > 1.2);
+    }
+    return switch (cell.state()) {
+      case OFF_SCALE -> true;
+      case MISSING, IMPOSSIBLE -> false;
+      case NO_SIGNAL -> value == 0 && column.news2().equals(Optional.of(Column.Parameter.PULSE));
+      case TEXT, NOT_A_NUMBER -> value > 0 || ChartedTexts.namesAlarm(cell.text());
+      case VALUE, FLAGGED, INFERRED ->
+          column.isBeyondLimits(value) || News2.points(column, value) > 1;
+    };
+  }
+
+  void addTo(Findings findings) {
+    byPerson.values().forEach(findings::setAside);
+  }
+}

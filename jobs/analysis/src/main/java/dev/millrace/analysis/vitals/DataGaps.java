@@ -1,0 +1,140 @@
+package dev.millrace.analysis.vitals;
+
+import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.Template;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// Finds the long periods in which one person's vital sign has no usable value, and the cells that
+/// have text in place of a value. Not thread-safe.
+final class DataGaps {
+  private static final long MINUTE = 60_000_000;
+  private static final long LONG_GAP = 10 * MINUTE;
+  private static final long LONG_GAP_OF_CUFF = 60 * MINUTE;
+
+  /// The gap allowed in daily life, where a watch is taken off to be charged.
+  private static final long LONG_GAP_OF_DAILY_LIFE = 240 * MINUTE;
+
+  /// A vital sign with `MONITORED_STEPS` consecutive steps this short was monitored continuously,
+  /// not just measured in rounds.
+  private static final long MONITORED_STEP = 5 * MINUTE;
+
+  private static final int MONITORED_STEPS = 5;
+
+  /// A monitored sign may slow down to hourly rounds, of which one may be late.
+  private static final long SLOWEST_STEP = 90 * MINUTE;
+
+  private static final int MAX_WORDS = 5;
+
+  private record Span(long from, long to) {
+    static final Span NONE = new Span(0, 0);
+
+    long length() {
+      return to - from;
+    }
+
+    Span orLonger(long start, long end) {
+      return end - start > length() ? new Span(start, end) : this;
+    }
+  }
+
+  private final SignTables tables;
+  private final Column column;
+  private final Timeline timeline;
+  private final boolean intermittent;
+  private final boolean limited;
+  private final boolean temperature;
+  private final double allowedMicros;
+  private final Map<String, Report.Quote> words = new LinkedHashMap<>();
+  private Optional<Report.Quote> unreadable = Optional.empty();
+  private Optional<Report.Point> cutOff = Optional.empty();
+  private Span gap = Span.NONE;
+  private Span step = Span.NONE;
+  private int shortSteps;
+
+  DataGaps(SignTables tables, Column column, boolean intermittent) {
+    this.tables = tables;
+    this.column = column;
+    this.timeline = tables.timeline();
+    this.intermittent = intermittent;
+    this.limited = column.hasLimits();
+    this.temperature = column.news2().equals(Optional.of(Column.Parameter.TEMPERATURE));
+    this.allowedMicros =
+        tables.gapSeconds().isPresent()
+            ? tables.gapSeconds().get() * 1e6
+            : tables.setting() == Template.Setting.DAILY_LIFE ? LONG_GAP_OF_DAILY_LIFE : 0;
+  }
+
+  /// Notes a cell such as `LO` or `ASYSTOLE`.
+  void word(long micros, String text) {
+    if (words.size() < MAX_WORDS || words.containsKey(text)) {
+      words.put(text, counted(Optional.ofNullable(words.get(text)), micros, text));
+    }
+  }
+
+  /// Records a cell that is not a number. A monitor's message such as `probe off` is treated as a
+  /// gap only.
+  void unreadable(long micros, String text) {
+    if (limited && (intermittent || text.chars().anyMatch(Character::isDigit))) {
+      unreadable = Optional.of(counted(unreadable, micros, text));
+    }
+  }
+
+  private Report.Quote counted(Optional<Report.Quote> before, long micros, String text) {
+    return before
+        .map(first -> new Report.Quote(first.text(), first.cells() + 1, first.first()))
+        .orElseGet(
+            () -> new Report.Quote(ChartedTexts.excerpt(text), 1, timeline.point(0, micros)));
+  }
+
+  /// Notes the times of two consecutive values.
+  void step(long from, long to) {
+    step = step.orLonger(from, to);
+    if (to > from && shortSteps < MONITORED_STEPS) {
+      shortSteps = to - from <= MONITORED_STEP ? shortSteps + 1 : 0;
+    }
+  }
+
+  /// Records the last value before a period without values. It is reported if it would have been a
+  /// finding had it lasted through the first five minutes of that period.
+  void lastValue(long micros, double value, long unseenMicros) {
+    if (cutOff.isEmpty()
+        && Threshold.isReached(
+            column, tables, value, Math.min(unseenMicros, MONITORED_STEP) / 1e6)) {
+      cutOff = Optional.of(timeline.point(value, micros));
+    }
+  }
+
+  /// Records a gap. Skipping one or two rounds is tolerated, but not if a value in the gap was
+  /// dropped.
+  ///
+  /// @param dropped whether a value in the gap was dropped
+  void gap(long from, long to, long intervalMicros, boolean dropped) {
+    long least = intermittent && intervalMicros > 2 * MINUTE ? LONG_GAP_OF_CUFF : LONG_GAP;
+    if (to - from >= least && (dropped || to - from > 2.5 * intervalMicros)) {
+      gap = gap.orLonger(from, to);
+    }
+  }
+
+  /// @param lastMicros the time of the person's last row
+  /// @param detailed whether to include full lists, which the report has space for only for its
+  ///   first signs
+  Optional<Report.Lapses> finish(long lastMicros, boolean detailed) {
+    boolean slowed = shortSteps == MONITORED_STEPS && step.length() > SLOWEST_STEP;
+    Span longest = slowed && gap.length() == 0 ? step : gap;
+    Optional<Report.Stretch> stretch =
+        limited && !temperature && longest.length() > allowedMicros
+            ? Optional.of(timeline.stretch(longest.from(), longest.to(), lastMicros))
+            : Optional.empty();
+    return stretch.isEmpty() && unreadable.isEmpty() && words.isEmpty() && cutOff.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Report.Lapses(
+                stretch,
+                unreadable,
+                words.values().stream().limit(detailed ? MAX_WORDS : 1).toList(),
+                cutOff));
+  }
+}

@@ -1,0 +1,49 @@
+package dev.millrace.analysis.vitals;
+
+import java.util.stream.LongStream;
+
+/// Recognizes a diary in which each spot check is repeated, such as two cuff readings every morning
+/// and evening. Its usual interval is the time between sittings, not between readings. Not
+/// thread-safe.
+final class RepeatedSpotChecks {
+  private static final long MAX_REPEAT_MICROS = 20 * 60_000_000L;
+
+  /// Nobody repeats a measurement by hand this quickly, so such values come from a monitor.
+  private static final long MONITOR_MICROS = 30_000_000L;
+
+  /// The maximum number of repeats in one sitting. A sign that is measured more often in a row is
+  /// being monitored.
+  private static final int MAX_REPEATS = 4;
+
+  private boolean diary;
+  private int repeats;
+
+  /// Decides whether the series is a diary, based on the first intervals between its readings.
+  void detect(long[] stepMicros) {
+    long brief = LongStream.of(stepMicros).filter(step -> step <= MAX_REPEAT_MICROS).count();
+    long apart =
+        LongStream.of(stepMicros).filter(step -> step > SignLimitTracker.SPOT_MICROS).count();
+    long monitored = LongStream.of(stepMicros).filter(step -> step <= MONITOR_MICROS).count();
+    diary =
+        apart >= 2
+            && 2 * monitored < brief
+            && 4 * brief >= apart
+            && brief <= MAX_REPEATS * (apart + 1)
+            && 2 * apart > stepMicros.length - brief;
+  }
+
+  /// Notes the next step.
+  void add(long stepMicros) {
+    repeats = diary && stepMicros <= MAX_REPEAT_MICROS ? Math.min(repeats, MAX_REPEATS) + 1 : 0;
+  }
+
+  /// Whether the current readings are spot checks.
+  boolean active() {
+    return diary && repeats <= MAX_REPEATS;
+  }
+
+  /// Whether a step lies within one sitting.
+  boolean isRepeat(long stepMicros) {
+    return active() && stepMicros <= MAX_REPEAT_MICROS;
+  }
+}

@@ -1,0 +1,219 @@
+package dev.millrace.analysis.vitals;
+
+import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.client.operation.CohortOperations.Severity;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Tracks the episodes, extremes and observed time of one vital sign. Each value is assumed to last
+/// until the next one or, before a gap, for one usual interval. Values with the same time share
+/// that duration. Not thread-safe.
+final class SignLimitTracker {
+  /// A value that is further than this from the next one is a spot check, which says nothing about
+  /// the time between them.
+  static final long SPOT_MICROS = 90 * 60_000_000L;
+
+  private final Extremes course = new Extremes();
+  private final Column column;
+  private final Timeline timeline;
+  private final Episodes below;
+  private final Episodes nearlyBelow;
+  private final Episodes above;
+  private final RestingRate[] resting;
+  private final @Nullable Oximetry oximetry;
+  private long observedMicros;
+  private long spotMicros;
+  private long heldSinceMicros;
+  private double[] held = new double[1];
+  private int heldCount;
+  private boolean heldIsSpot;
+  private double lowest = Double.POSITIVE_INFINITY;
+  private long lowestMicros;
+  private double highest = Double.NEGATIVE_INFINITY;
+  private long highestMicros;
+
+  SignLimitTracker(SignTables tables, String person, Column column) {
+    this.column = column;
+    this.timeline = tables.timeline();
+    this.below = Episodes.below(tables, person, column);
+    this.nearlyBelow = Episodes.nearlyBelow(tables, person, column);
+    this.above = Episodes.above(tables, person, column);
+    this.resting = RestingRate.of(column, tables).toArray(RestingRate[]::new);
+    this.oximetry =
+        column.news2().equals(Optional.of(Column.Parameter.SPO2)) ? new Oximetry() : null;
+  }
+
+  /// @param spot whether the value is a spot check even if another follows soon
+  void add(long micros, double value, boolean spot) throws IOException {
+    if (micros != heldSinceMicros) {
+      holdUntil(micros, false);
+    }
+    heldSinceMicros = micros;
+    heldIsSpot = spot;
+    held = heldCount < held.length ? held : Arrays.copyOf(held, 2 * heldCount);
+    held[heldCount++] = value;
+    noteExtremes(micros, value);
+  }
+
+  /// Returns the end of the rows from `from` on in which no listed episode begins or ends.
+  int endOfSteady(EvenRows rows, int index, int from, int to) {
+    return heldCount != 1 || rows.stepMicros() > SPOT_MICROS
+        ? from
+        : above.endOfSide(
+            held[0], rows, index, from, below.endOfSide(held[0], rows, index, from, to));
+  }
+
+  /// Adds values that [#endOfSteady] has allowed.
+  void addAll(ColumnSlice slice) throws IOException {
+    add(slice.micros(0), slice.values[0], false);
+    below.addAll(slice);
+    nearlyBelow.addAll(slice);
+    above.addAll(slice);
+    for (int i = 0; i + 1 < slice.count && (oximetry != null || resting.length > 0); i++) {
+      for (RestingRate check : resting) {
+        check.add(slice.micros(i), slice.values[i], slice.stepMicros);
+      }
+      if (oximetry != null) {
+        oximetry.add(slice.values[i], slice.stepMicros);
+      }
+    }
+    observedMicros += slice.lastMicros() - heldSinceMicros;
+    heldSinceMicros = slice.lastMicros();
+    held[0] = slice.last();
+    if (slice.min >= lowest && slice.max <= highest && course.covers(heldSinceMicros)) {
+      course.add(heldSinceMicros, slice.min);
+      course.add(heldSinceMicros, slice.max);
+    } else {
+      for (int i = 1; i < slice.count; i++) {
+        noteExtremes(slice.micros(i), slice.values[i]);
+      }
+    }
+  }
+
+  private void noteExtremes(long micros, double value) {
+    course.add(micros, value);
+    if (value < lowest) {
+      lowest = value;
+      lowestMicros = micros;
+    }
+    if (value > highest) {
+      highest = value;
+      highestMicros = micros;
+    }
+  }
+
+  /// Records that a gap begins, or that the series ends.
+  void interrupt(long micros) throws IOException {
+    holdUntil(micros, observedMicros == 0 && micros == heldSinceMicros);
+    below.end();
+    nearlyBelow.end();
+    above.end();
+    if (oximetry != null) {
+      oximetry.interrupt();
+    }
+  }
+
+  /// Adds the dropped zeros of the gap that has just begun.
+  void addZeros(long fromMicros, long lengthMicros) {
+    below.addZeros(fromMicros, lengthMicros);
+    nearlyBelow.addZeros(fromMicros, lengthMicros);
+    above.addZeros(fromMicros, lengthMicros);
+  }
+
+  /// Returns the zeros that may hide a worse episode than was seen, after the series has ended.
+  Optional<Report.Zeros> finishZeros() {
+    return Stream.of(below, nearlyBelow, above)
+        .flatMap(side -> side.finishZeros(observedMicros).stream())
+        .max(Report.Zeros.WORST_LAST);
+  }
+
+  private void holdUntil(long micros, boolean single) throws IOException {
+    long whole = micros - heldSinceMicros;
+    boolean spot = heldIsSpot || whole > SPOT_MICROS;
+    for (int i = 0; i < heldCount; i++) {
+      long length = heldCount == 1 ? whole : whole / heldCount + (i < whole % heldCount ? 1 : 0);
+      observedMicros += length;
+      for (RestingRate check : resting) {
+        check.add(heldSinceMicros, held[i], length);
+      }
+      if (spot) {
+        spotMicros += length;
+        length = 0;
+      }
+      below.add(heldSinceMicros, held[i], length, single || spot);
+      nearlyBelow.add(heldSinceMicros, held[i], length, single || spot);
+      above.add(heldSinceMicros, held[i], length, single || spot);
+      if (oximetry != null && !spot) {
+        oximetry.add(held[i], length);
+      }
+    }
+    heldCount = 0;
+  }
+
+  /// Returns the statistics of the vital sign. Call this after its series has ended.
+  ///
+  /// @param detailed whether to include full lists, which the report has space for only for its
+  ///   first signs
+  Report.Sign sign(
+      Report.Channel values,
+      long gaps,
+      double gapSeconds,
+      Optional<Double> trend,
+      long offScale,
+      Optional<Report.Lapses> lapses,
+      boolean detailed) {
+    boolean timed = 2 * spotMicros <= observedMicros;
+    Optional<Oximetry> saturation =
+        observedMicros > 0 && timed ? Optional.ofNullable(oximetry) : Optional.empty();
+    var burden =
+        new Report.Burden(
+            observedMicros / 1e6,
+            column.low(),
+            timed ? below.minutes() : Optional.empty(),
+            timed ? below.area() : Optional.empty(),
+            column.high(),
+            timed ? above.minutes() : Optional.empty(),
+            timed ? above.area() : Optional.empty(),
+            saturation.flatMap(one -> one.index(3)),
+            saturation.flatMap(one -> one.index(4)));
+    boolean extremes = detailed && lowest <= highest;
+    return new Report.Sign(
+        values,
+        gaps,
+        gapSeconds,
+        below.episodes() + above.episodes(),
+        below.values(),
+        above.values(),
+        trend,
+        observedMicros > 0 ? Optional.of(burden) : Optional.empty(),
+        extremes ? Optional.of(timeline.point(lowest, lowestMicros)) : Optional.empty(),
+        extremes ? Optional.of(timeline.point(highest, highestMicros)) : Optional.empty(),
+        worst(detailed ? Integer.MAX_VALUE : 1),
+        offScale,
+        saturation.map(one -> one.figures(detailed)),
+        lapses,
+        timed ? Optional.empty() : Optional.of(true),
+        extremes && column.hasLimits()
+            ? Optional.of(course.sparkline(column.name()))
+            : Optional.empty());
+  }
+
+  private List<Report.Episode> worst(int mostOfLimit) {
+    boolean mild = below.worst().stream().allMatch(episode -> episode.severity() == Severity.MILD);
+    Stream<Report.Episode> low =
+        Stream.concat(nearlyBelow.worst().stream().limit(mild ? 1 : 0), below.worst().stream());
+    Stream<Report.Episode> high =
+        Stream.concat(
+                Stream.of(resting).flatMap(check -> check.finish().stream()).limit(1),
+                above.worst().stream())
+            .sorted(Report.Episode.WORST_FIRST);
+    return Stream.concat(low.limit(mostOfLimit), high.limit(mostOfLimit))
+        .sorted(Report.Episode.WORST_FIRST)
+        .toList();
+  }
+}

@@ -1,0 +1,167 @@
+package dev.millrace.balancer;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.Limits;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.model.catalog.SourceRecords;
+import dev.millrace.net.Catalog;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Gatherers;
+
+/// Deletes the leftover data and records of old jobs, as [JobRetentionRule] defines. One thread
+/// must call [#step] regularly.
+public final class JobCleanup {
+  private static final List<BucketName> SWEPT =
+      List.of(
+          BucketName.INPUTS,
+          BucketName.RESULTS,
+          BucketName.PIECES,
+          BucketName.PROGRAMS,
+          BucketName.LOGS);
+
+  private final JobRetentionRule rule;
+  private final Catalog catalog;
+  private final Clock clock;
+
+  /// @param keep how long results, inputs and records of jobs are kept
+  public JobCleanup(Catalog catalog, Clock clock, Duration keep) {
+    this.rule = new JobRetentionRule(keep.toMillis());
+    this.catalog = catalog;
+    this.clock = clock;
+  }
+
+  /// What a step removed.
+  public record Removed(int versions, int jobs) {}
+
+  /// Completes the catalog's index of jobs, in short steps. Only a catalog from release 0.2 or
+  /// earlier needs that. It fails with UNSUPPORTED in a cluster whose upgrade is not finished.
+  public void indexJobs() {
+    while (catalog.query(new CatalogQuery.CountJobs(Optional.empty())).isEmpty()) {
+      catalog.execute(new CatalogCommand.IndexJobs());
+    }
+  }
+
+  /// Runs one cleanup pass over the system buckets that hold job data, and then over the records of
+  /// jobs whose results no longer exist. Files that unfinished jobs use are kept. Results are
+  /// deleted before the jobs that computed them.
+  ///
+  /// @param results whether to delete results too. Pass false where requests for results are
+  ///   counted
+  public Removed step(boolean results) {
+    Set<ObjectRef> inUse = new HashSet<>();
+    eachInUse(ref -> {
+      if (SWEPT.contains(ref.bucket())) {
+        inUse.add(ref);
+      }
+    });
+    int versions = 0;
+    for (BucketName bucket : SWEPT) {
+      versions += results || !bucket.equals(BucketName.RESULTS) ? sweep(bucket, inUse) : 0;
+    }
+    Set<JobId> copied = SourceRecords.copiedJobs(catalog::query);
+    int forgotten =
+        Page.<Job>stream(last ->
+                catalog.query(
+                    new CatalogQuery.FindUnusedJobs(last.map(Job::id), StoredJobs.PAGE_JOBS)))
+            .filter(job -> !copied.contains(job.id()))
+            .gather(Gatherers.windowFixed(StoredJobs.PAGE_JOBS))
+            .mapToInt(this::forget)
+            .sum();
+    return new Removed(versions, forgotten);
+  }
+
+  /// Returns the versions that unfinished jobs read.
+  public Set<VersionId> inputsInUse() {
+    Set<VersionId> inUse = new HashSet<>();
+    eachInUse(ref -> ref.version().ifPresent(inUse::add));
+    return inUse;
+  }
+
+  private void eachInUse(Consumer<ObjectRef> action) {
+    new StoredJobs(catalog)
+        .unfinished()
+        .forEach(job -> {
+          inputs(job.id()).forEach(action);
+          job.spec().program().settings().withVersions().forEach(action);
+          if (job.spec().program() instanceof Program.Executable executable) {
+            executable.shipped().forEach(file -> action.accept(file.content()));
+          }
+        });
+  }
+
+  private List<ObjectRef> inputs(JobId job) {
+    // The job may have ended, and been removed since.
+    return Failures.emptyOn(
+            ErrorCode.NO_SUCH_JOB,
+            () -> catalog.query(new CatalogQuery.GetJob(job)).spec().inputs())
+        .orElse(List.of());
+  }
+
+  private int forget(List<Job> jobs) {
+    List<Job> old = rule.old(jobs, clock.currentMillis());
+    Set<JobId> inUse =
+        catalog.query(new CatalogQuery.JobsInUse(old.stream().map(Job::id).toList()));
+    int forgotten = 0;
+    for (Job job : old) {
+      boolean kept = inUse.contains(job.id()) || resultStillExists(job);
+      forgotten += !kept && gone(new CatalogCommand.ForgetJob(job.id())) ? 1 : 0;
+    }
+    return forgotten;
+  }
+
+  /// Whether a job's result still exists. This applies only to jobs that were accepted before the
+  /// catalog recorded which versions each job creates.
+  private boolean resultStillExists(Job job) {
+    if (job.provenance().isPresent() || job.output().isEmpty()) {
+      return false;
+    }
+    var ref = new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output());
+    return Failures.emptyOn(
+            Failures.USER_ERRORS, () -> catalog.query(new CatalogQuery.GetVersion(ref)))
+        .isPresent();
+  }
+
+  private int sweep(BucketName bucket, Set<ObjectRef> inUse) {
+    int removed = 0;
+    Optional<ListRequest.Cursor> after = Optional.empty();
+    do {
+      var query =
+          new CatalogQuery.ListObjects(
+              new ListRequest(bucket, "", "", true, after, Limits.PAGE_ENTRIES));
+      Optional<ListPage> page =
+          Failures.emptyOn(ErrorCode.NO_SUCH_BUCKET, () -> catalog.query(query));
+      List<Listed> entries = page.map(ListPage::entries).orElse(List.of());
+      List<ObjectRef> expired = rule.expired(bucket, entries, inUse, clock.currentMillis());
+      for (ObjectRef ref : expired) {
+        var destroy =
+            new CatalogCommand.DestroyVersion(bucket, ref.key(), ref.version().orElseThrow());
+        removed += gone(destroy) ? 1 : 0;
+      }
+      after = page.flatMap(ListPage::next);
+    } while (after.isPresent());
+    return removed;
+  }
+
+  private boolean gone(CatalogCommand<?> command) {
+    // It may have been removed meanwhile.
+    return Failures.tolerating(Failures.USER_ERRORS, () -> catalog.execute(command));
+  }
+}

@@ -1,0 +1,39 @@
+package dev.millrace.balancer;
+
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Job;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.ProgramFiles;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Decides how long the leftovers of jobs are kept: inputs that `run` uploaded, results without a
+/// named output, the output of first stages, and the records of ended jobs. All are kept for the
+/// same time. A job's record is also kept while its result, a copy of the result, or a job that
+/// reused the result exists.
+///
+/// @param keepMillis the retention period in milliseconds
+record JobRetentionRule(long keepMillis) {
+
+  /// Returns the expired versions and delete markers in a listing page.
+  ///
+  /// @param inUse the inputs of unfinished jobs, which are kept
+  List<ObjectRef> expired(
+      BucketName bucket, List<Listed> page, Set<ObjectRef> inUse, long nowMillis) {
+    return page.stream()
+        .filter(entry -> nowMillis - entry.createdMillis() >= keepMillis)
+        .filter(entry -> !ProgramFiles.isPermanent(bucket, entry.key()))
+        .map(entry -> new ObjectRef(bucket, entry.key(), Optional.of(entry.version())))
+        .filter(ref -> !inUse.contains(ref))
+        .toList();
+  }
+
+  /// The jobs whose record can be removed, unless a version or another job refers to it.
+  List<Job> old(List<Job> jobs, long nowMillis) {
+    return jobs.stream()
+        .filter(job -> job.state().ended() && nowMillis - job.endedMillis() >= keepMillis)
+        .toList();
+  }
+}

@@ -1,0 +1,92 @@
+package dev.millrace.balancer;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.content.ContentReader;
+import dev.millrace.model.Content;
+import dev.millrace.model.Extent;
+import dev.millrace.model.JobId;
+import dev.millrace.model.Stored;
+import dev.millrace.model.task.ResultUpdate;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/// Streams a job's result to a reader: piece by piece while the job runs, and then the remainder
+/// from the published version. The balancer only reports where the bytes are stored. Thread-safe.
+public final class ResultStream {
+  /// Supplies a job's result starting at the given task, as [Balancer#result] does.
+  @FunctionalInterface
+  public interface Source {
+    ResultUpdate result(JobId job, int task);
+  }
+
+  private final Source source;
+  private final Function<Stored, ContentReader> content;
+
+  public ResultStream(Source source, Function<Stored, ContentReader> content) {
+    this.source = source;
+    this.content = content;
+  }
+
+  /// Implements [dev.millrace.client.Jobs#output].
+  public void write(JobId job, OutputStream sink) {
+    int task = 0;
+    long offset = 0;
+    List<Extent> read = new ArrayList<>();
+    while (true) {
+      switch (source.result(job, task)) {
+        case ResultUpdate.Pieces(List<Stored> pieces) -> {
+          for (Stored piece : pieces) {
+            writePiece(job, piece, sink);
+            task++;
+            read.addAll(extents(piece));
+            offset += piece.sizeBytes();
+          }
+        }
+        case ResultUpdate.Whole(Stored result) -> {
+          requireBeginning(job, read, extents(result));
+          if (offset != result.sizeBytes()) {
+            content.apply(result).transferTo(offset, result.sizeBytes() - offset, sink);
+          }
+          return;
+        }
+      }
+    }
+  }
+
+  /// Checks that the extents already read are a prefix of the final result. A piece that is lost
+  /// before the job ends is recomputed, and may then contain different bytes.
+  private static void requireBeginning(JobId job, List<Extent> read, List<Extent> whole) {
+    if (read.size() > whole.size() || !whole.subList(0, read.size()).equals(read)) {
+      throw new MillraceException(
+          ErrorCode.UNAVAILABLE,
+          "result of job " + job + ": a piece was computed again after it was read: read it again");
+    }
+  }
+
+  private static List<Extent> extents(Stored stored) {
+    return stored.content() instanceof Content.Chunked chunked
+        ? chunked.manifest().extents()
+        : List.of();
+  }
+
+  private void writePiece(JobId job, Stored piece, OutputStream sink) {
+    try {
+      content.apply(piece).transferTo(0, piece.sizeBytes(), sink);
+      sink.flush();
+    } catch (MillraceException e) {
+      if (!(e.getCause() instanceof IOException)) {
+        // A job that stops frees its pieces. In that case this call throws the job's own failure,
+        // which is more informative.
+        source.result(job, Integer.MAX_VALUE);
+      }
+      throw e;
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.IO_ERROR, "result of job " + job + ": " + e + ": read it again", e);
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package dev.millrace.balancer.admission;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.NotFoundErrors;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import dev.millrace.model.ProgramSettings;
+import dev.millrace.model.WithFiles;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.JobSources;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Pins a job's environment and `--with` files to exact versions, before the job's identity is
+/// computed.
+final class DependencyVersions {
+  private DependencyVersions() {}
+
+  /// @throws MillraceException NO_SUCH_BUCKET, NO_SUCH_KEY; INVALID_ARGUMENT for too many files
+  static Program fix(Program named, Catalog catalog, InputVersionCache found) {
+    ProgramSettings settings = named.settings();
+    Optional<ObjectRef> archive = settings.environmentArchive().map(it -> exact(it, catalog));
+    return fixFiles(named.with(settings.withEnvironmentArchive(archive)), catalog, found);
+  }
+
+  /// Resolves an environment archive to an exact version. The lookup is needed even if a version
+  /// was specified, because a worker finds its cached copy by version id alone, while permissions
+  /// were checked for the key.
+  private static ObjectRef exact(ObjectRef archive, Catalog catalog) {
+    return ObjectRef.of(JobSources.environment(catalog, archive));
+  }
+
+  private static Program fixFiles(Program program, Catalog catalog, InputVersionCache found) {
+    if (program.settings().with().isEmpty()) {
+      return program;
+    }
+    List<WithFiles> fixed = new ArrayList<>();
+    int count = 0;
+    for (WithFiles named : program.settings().with()) {
+      List<ObjectRef> versions =
+          named.versions().isEmpty() ? current(named, catalog, found) : named.versions();
+      count += versions.size();
+      if (count > WithFiles.MOST_FILES) {
+        throw MillraceException.invalid(
+            "%s: a job can mount at most %s files: specify a smaller folder, or store the files as one archive"
+                .formatted(what(named), WithFiles.MOST_FILES));
+      }
+      fixed.add(new WithFiles(named.bucket(), named.path(), versions));
+    }
+    return program.with(program.settings().withFiles(fixed));
+  }
+
+  /// Lists the current versions that a `--with` option matches, stopping early if there are too
+  /// many.
+  private static List<ObjectRef> current(
+      WithFiles named, Catalog catalog, InputVersionCache found) {
+    if (!named.isFolder()) {
+      ObjectRef ref = ObjectRef.current(named.bucket(), new ObjectKey(named.path()));
+      return List.of(found.remember(JobSources.with(catalog, ref)));
+    }
+    List<ObjectRef> versions = new ArrayList<>();
+    ListRequest first = ListRequest.all(named.bucket(), named.path());
+    for (Optional<ListRequest> next = Optional.of(first);
+        next.isPresent() && versions.size() <= WithFiles.MOST_FILES; ) {
+      ListPage page = catalog.query(new CatalogQuery.ListObjects(next.get()));
+      page.entries().stream()
+          .filter(file -> !file.key().value().endsWith("/")) // folder markers
+          .map(file -> found.remember(file.in(named.bucket()), file.file()))
+          .forEach(versions::add);
+      next = page.next().map(first::from);
+    }
+    if (versions.isEmpty()) {
+      throw NotFoundErrors.prefix(what(named), named.bucket());
+    }
+    return versions;
+  }
+
+  private static String what(WithFiles named) {
+    return "--with " + Text.printable(named.name());
+  }
+}

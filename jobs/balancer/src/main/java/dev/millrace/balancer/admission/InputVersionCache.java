@@ -1,0 +1,58 @@
+package dev.millrace.balancer.admission;
+
+import dev.millrace.model.EachNames;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Caches the versions that were looked up while pinning a request's inputs, because running the
+/// job needs the same data. Holds at most [InputContents#KEPT_BYTES]. Several threads may read it
+/// once nothing more is being added.
+final class InputVersionCache {
+  private final Map<ObjectRef, Stored> kept = new HashMap<>();
+  private final Set<String> links = new HashSet<>();
+  private long keptBytes;
+
+  /// Caches a version if the size limit allows.
+  ///
+  /// @return a reference to this exact version
+  ObjectRef add(StoredVersion version) {
+    ObjectRef ref = remember(version);
+    keptBytes += InputContents.weightBytes(version.stored());
+    if (keptBytes <= InputContents.KEPT_BYTES) {
+      kept.put(ref, version.stored());
+    }
+    return ref;
+  }
+
+  /// Records whether a version is a symbolic link, and returns a reference to this exact version.
+  ObjectRef remember(StoredVersion version) {
+    return remember(ObjectRef.of(version), version.stored().file());
+  }
+
+  ObjectRef remember(ObjectRef ref, FileAttributes file) {
+    if (file.link()) {
+      links.add(ref.bucket() + "/" + ref.key());
+    }
+    return ref;
+  }
+
+  /// Returns a warning that lists the symbolic links, if there are any.
+  Optional<String> linkNote() {
+    return links.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "symbolic links are not followed, so the program reads only the path in %s: specify the files they point to, or copy those with 'millrace cp'"
+                .formatted(EachNames.listed(links)));
+  }
+
+  Optional<Stored> of(ObjectRef ref) {
+    return Optional.ofNullable(kept.get(ref));
+  }
+}

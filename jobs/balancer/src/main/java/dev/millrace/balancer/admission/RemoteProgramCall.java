@@ -1,0 +1,41 @@
+package dev.millrace.balancer.admission;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.model.ProgramTraits;
+import dev.millrace.plugin.Split;
+import dev.millrace.program.Call;
+import dev.millrace.program.Combine;
+import dev.millrace.program.PieceInput;
+import dev.millrace.program.TaskContext;
+import java.io.OutputStream;
+import java.util.Optional;
+
+/// Stands in for the call of a program that is installed only on workers. It can be used to plan a
+/// job, but can't run.
+public record RemoteProgramCall(Split split, Combine combine, int mostInputs) implements Call {
+  /// Returns a call with the given shape. Returns empty for a multi-stage program, because only the
+  /// program's own code can plan its stages.
+  static Optional<Call> of(ProgramTraits traits) {
+    Optional<Combine> combine =
+        switch (traits.resultKind()) {
+          case CONCATENATED -> Optional.of(new Combine.ConcatenateInOrder());
+          case AGGREGATED ->
+              Optional.of(
+                  new Combine.Aggregate((_, _, _) -> {
+                    throw elsewhere();
+                  }));
+          case FILES -> Optional.of(new Combine.Files());
+          case STAGES -> Optional.empty();
+        };
+    return combine.map(how -> new RemoteProgramCall(traits.split(), how, traits.mostInputs()));
+  }
+
+  @Override
+  public Bytes run(PieceInput input, OutputStream output, TaskContext context) {
+    throw elsewhere();
+  }
+
+  private static IllegalStateException elsewhere() {
+    return new IllegalStateException("bug: a balancer ran a program of its workers");
+  }
+}

@@ -1,0 +1,74 @@
+package dev.millrace.balancer.plan;
+
+import dev.millrace.model.Remaining;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// Estimates a job's remaining time: the remaining bytes, divided by the median speed of a slot and
+/// by the number of usable slots. The quartiles of that speed give the range. Pieces are weighted
+/// by size, because small pieces reflect startup time more than speed.
+public final class RemainingTimeEstimator {
+  /// The number of pieces whose speed must be known before an estimate is given.
+  private static final int SAMPLES = 3;
+
+  private RemainingTimeEstimator() {}
+
+  /// How many bytes a piece has read, and how long that took.
+  public record Pace(long bytes, long nanos) {
+    /// The time for this many bytes at this pace.
+    public long nanosFor(long otherBytes) {
+      return (long) ((double) nanos * otherBytes / bytes);
+    }
+
+    double bytesPerSecond() {
+      return bytes * 1e9 / Math.max(1, nanos);
+    }
+  }
+
+  /// Estimates the remaining time.
+  ///
+  /// @param remainingBytes the bytes not yet read
+  /// @param paces the speeds of pieces that have finished or have been running for at least a
+  ///   second
+  /// @param pieces the number of pieces in the job. If there are fewer than three, that many
+  ///   samples are enough
+  /// @param usableSlots the number of slots that can work on the remaining input at once
+  /// @return empty while there is too little data
+  public static Optional<Remaining> remaining(
+      long remainingBytes, List<Pace> paces, int pieces, int usableSlots) {
+    if (remainingBytes == 0) {
+      return Optional.empty(); // A program can run for hours after it has read its input.
+    }
+    if (paces.size() < Math.min(SAMPLES, pieces) || usableSlots < 1) {
+      return Optional.empty();
+    }
+    List<Pace> sorted =
+        paces.stream().sorted(Comparator.comparingDouble(Pace::bytesPerSecond)).toList();
+    double slow = quantile(sorted, 0.25);
+    if (slow <= 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Remaining(
+            millis(remainingBytes, quantile(sorted, 0.5), usableSlots),
+            millis(remainingBytes, quantile(sorted, 0.75), usableSlots),
+            millis(remainingBytes, slow, usableSlots)));
+  }
+
+  /// Returns the speed at or below which the given fraction of all bytes was read.
+  private static double quantile(List<Pace> sorted, double part) {
+    long left = (long) (part * sorted.stream().mapToLong(Pace::bytes).sum());
+    for (Pace pace : sorted) {
+      left -= pace.bytes();
+      if (left <= 0) {
+        return pace.bytesPerSecond();
+      }
+    }
+    return sorted.getLast().bytesPerSecond();
+  }
+
+  private static long millis(long bytes, double bytesPerSecond, int slots) {
+    return (long) Math.ceil(bytes * 1000.0 / (bytesPerSecond * slots));
+  }
+}

@@ -1,0 +1,133 @@
+package dev.millrace.balancer.reuse;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.Explanation;
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Provenance;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VolunteerUse;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Explains where a job's result came from, using the provenance recorded in the catalog.
+/// Thread-safe.
+public final class ProvenanceLookup {
+  /// The maximum number of ancestors listed.
+  static final int ANCESTORS = 20;
+
+  private final Catalog catalog;
+
+  public ProvenanceLookup(Catalog catalog) {
+    this.catalog = catalog;
+  }
+
+  /// Explains the origin of a job's result, listing up to `mostInputs` inputs starting at
+  /// `firstInput`.
+  ///
+  /// @throws MillraceException NO_SUCH_JOB
+  public Explanation explain(JobId id, int firstInput, int mostInputs) {
+    Job job = catalog.query(new CatalogQuery.GetJob(id));
+    Job computed = computed(job);
+    JobSpec spec = computed.spec();
+    List<Explanation.Input> inputs = new ArrayList<>();
+    for (int i = firstInput; i < spec.inputs().size() && inputs.size() < mostInputs; i++) {
+      ObjectRef ref = spec.inputs().get(i);
+      inputs.add(new Explanation.Input(ref, spec.labels().get(i), sizeBytes(ref)));
+    }
+    return new Explanation(
+        JobInfo.of(job),
+        JobInfo.of(computed),
+        spec.inputs().size(),
+        inputs,
+        ancestors(job),
+        folder(spec.inputs()));
+  }
+
+  private static Optional<String> folder(List<ObjectRef> inputs) {
+    return Optional.of(
+            KeyPaths.commonParent(inputs.stream().map(ref -> ref.bucket() + "/" + ref.key())))
+        .filter(folder -> !folder.isEmpty() && !inputs.getFirst().bucket().system());
+  }
+
+  /// Returns the job that computed a job's result: the job whose result it reused, if that record
+  /// still exists, or else the job itself.
+  private Job computed(Job job) {
+    return job.reusedFrom().flatMap(this::find).orElse(job);
+  }
+
+  private Optional<Long> sizeBytes(ObjectRef ref) {
+    try {
+      return catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version
+          ? Optional.of(version.sizeBytes())
+          : Optional.empty();
+    } catch (MillraceException e) {
+      if (gone(e)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private static boolean gone(MillraceException e) {
+    return e.code() == ErrorCode.NO_SUCH_VERSION
+        || e.code() == ErrorCode.NO_SUCH_KEY
+        || e.code() == ErrorCode.NO_SUCH_BUCKET;
+  }
+
+  private List<Explanation.Ancestor> ancestors(Job job) {
+    List<Explanation.Ancestor> ancestors = new ArrayList<>();
+    Optional<Provenance> from = job.provenance();
+    while (from.isPresent() && ancestors.size() < ANCESTORS) {
+      Optional<JobId> whole = from.get().reusedFrom();
+      Optional<JobId> next = whole.or(from.get()::tookFrom);
+      next.ifPresent(id -> ancestors.add(new Explanation.Ancestor(id, whole.isPresent())));
+      from = next.flatMap(this::find).flatMap(Job::provenance);
+    }
+    return ancestors;
+  }
+
+  /// Returns a job, unless the catalog has forgotten it.
+  private Optional<Job> find(JobId id) {
+    return Failures.emptyOn(
+        ErrorCode.NO_SUCH_JOB, () -> catalog.query(new CatalogQuery.GetJob(id)));
+  }
+
+  /// Returns a request that reruns a job on the same input versions, and stores its result in the
+  /// results bucket.
+  ///
+  /// @throws MillraceException NO_SUCH_JOB, or NO_SUCH_VERSION if an input was destroyed
+  public JobRequest again(JobId id) {
+    Job computed = computed(catalog.query(new CatalogQuery.GetJob(id)));
+    JobSpec spec = computed.spec();
+    for (ObjectRef ref : spec.inputs()) {
+      if (sizeBytes(ref).isEmpty()) {
+        throw new MillraceException(
+            ErrorCode.NO_SUCH_VERSION,
+            "job %s: its input '%s' has been permanently deleted: the job can't be run again"
+                .formatted(computed.id(), Text.printable(ref.toString())));
+      }
+    }
+    return new JobRequest(
+        spec.program(),
+        spec.inputs(),
+        spec.labels(),
+        Optional.empty(),
+        Optional.empty(),
+        spec.options().with(VolunteerUse.NONE),
+        JobRequest.Reuse.APART,
+        List.of(),
+        spec.owner());
+  }
+}

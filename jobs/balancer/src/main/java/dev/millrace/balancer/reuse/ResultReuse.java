@@ -1,0 +1,178 @@
+package dev.millrace.balancer.reuse;
+
+import dev.millrace.balancer.admission.JobAdmission.ValidatedRequest;
+import dev.millrace.balancer.admission.ReuseCheck;
+import dev.millrace.balancer.run.JobViews;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Retry;
+import dev.millrace.base.Waits;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Overwrite;
+import dev.millrace.model.Provenance;
+import dev.millrace.model.RecordedResult;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogCommand.ReuseResult;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.IfReplaceable;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.LostChunks;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Completes a job by reusing the recorded result of an earlier one. This costs a few lookups and
+/// one entry in the catalog's log, regardless of the number of inputs. Thread-safe. See decision
+/// 11.
+public final class ResultReuse {
+  private static final Logger LOG = LoggerFactory.getLogger(ResultReuse.class);
+  private static final int ATTEMPTS = 4;
+
+  private final Catalog catalog;
+  private final JobContent store;
+
+  public ResultReuse(Catalog catalog, JobContent store) {
+    this.catalog = catalog;
+    this.store = store;
+  }
+
+  /// Completes job `id` from a recorded result and returns it, or returns empty if the job has to
+  /// run.
+  public Optional<JobProgress> completeFromRecord(JobId id, ValidatedRequest validated) {
+    Sha256 result = validated.result();
+    if (catalog
+        .query(new CatalogQuery.FindResult(result))
+        .filter(found -> isReusableIn(found, validated.bucket()))
+        .filter(found ->
+            new ReuseCheck(catalog).allows(found.job(), validated.program(), validated.options()))
+        .isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<Job> job =
+        execute(
+            IfReplaceable.of(
+                validated.options().overwrite().orElse(Overwrite.ALWAYS),
+                new ReuseResult(
+                    result,
+                    id,
+                    JobVersions.resultVersionId(id),
+                    validated.bucket(),
+                    validated.key(),
+                    validated.owner())));
+    job.ifPresent(given ->
+        LOG.info("event=job-reused job={} from={}", given.id(), given.reusedFrom().orElseThrow()));
+    return job.map(given -> JobViews.recorded(given, sizeBytes(given)));
+  }
+
+  /// Adds the notes of an ended job. A reused result carries the notes of the job that computed it.
+  public JobProgress withNotes(JobProgress recorded) {
+    JobInfo job = recorded.job();
+    if (!job.state().ended()) {
+      return recorded;
+    }
+    return JobViews.withNotes(
+        recorded,
+        () ->
+            job.reusedFrom().flatMap(this::provenance).or(job::provenance).stream()
+                .flatMap(computed -> computed.notes().stream())
+                .filter(note -> !Overwrite.isNote(note))
+                .toList());
+  }
+
+  private Optional<Provenance> provenance(JobId id) {
+    return Failures.emptyOn(ErrorCode.NO_SUCH_JOB, () -> catalog.query(new CatalogQuery.GetJob(id)))
+        .flatMap(Job::provenance);
+  }
+
+  /// Whether a recorded result can be reused in a bucket. A result that is lost, or has too few
+  /// copies for that bucket, is recomputed. The copies of a multi-file result aren't counted
+  /// individually: the files must have been written under the same storage policy, and the bucket
+  /// must tolerate a missing copy.
+  private boolean isReusableIn(RecordedResult recorded, BucketName bucket) {
+    Bucket target = catalog.query(new CatalogQuery.GetBucket(bucket));
+    try {
+      return switch (recorded.location()) {
+        case RecordedResult.One(ObjectRef ref) ->
+            catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version
+                && store.hasAllCopies(version.stored().content(), target.policy());
+        case RecordedResult.Many many -> {
+          BucketName first =
+              catalog.query(new CatalogQuery.GetJob(recorded.job())).spec().outputBucket();
+          yield !target.fullWrites()
+              && catalog.query(new CatalogQuery.GetBucket(first)).policy().equals(target.policy())
+              && !hasLostFile(many);
+        }
+      };
+    } catch (MillraceException e) {
+      if (e.code().kind() != ErrorCode.Kind.USER) {
+        throw e;
+      }
+      return false; // It was removed since.
+    }
+  }
+
+  /// Whether any file of a result is lost. The record doesn't include the files' bucket, so every
+  /// bucket is searched for their prefix.
+  private boolean hasLostFile(RecordedResult.Many result) {
+    LostChunks losses = store.losses();
+    if (!losses.possible()) {
+      return false;
+    }
+    Set<VersionId> left = new HashSet<>(result.versions());
+    for (Bucket bucket : CatalogQuery.ListBuckets.all(catalog::query).toList()) {
+      Optional<ListRequest> next =
+          Optional.of(
+              new ListRequest(
+                  bucket.name(),
+                  result.prefix() + "/",
+                  "",
+                  true,
+                  Optional.empty(),
+                  Limits.PAGE_ENTRIES));
+      while (next.isPresent() && !left.isEmpty()) {
+        ListPage page = catalog.query(new CatalogQuery.ListObjects(next.get()));
+        for (Listed file : page.entries()) {
+          if (left.remove(file.version()) && losses.affect(file.in(bucket.name()), catalog)) {
+            return true;
+          }
+        }
+        next = page.next().map(next.get()::from);
+      }
+    }
+    return false;
+  }
+
+  /// Executes a command with retries. Repeating it returns the same job, so a lost response does no
+  /// harm.
+  private Optional<Job> execute(CatalogCommand<Optional<Job>> command) {
+    return Retry.forOutage(ATTEMPTS, time -> Waits.pause("job", time))
+        .run(e -> e.code().kind() == ErrorCode.Kind.RETRYABLE, () -> catalog.execute(command));
+  }
+
+  private long sizeBytes(Job job) {
+    if (job.files().isPresent()) {
+      return job.files().get().sizeBytes();
+    }
+    ObjectRef ref = new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output());
+    return catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version
+        ? version.sizeBytes()
+        : 0;
+  }
+}

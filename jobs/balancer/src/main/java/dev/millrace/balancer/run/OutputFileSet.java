@@ -1,0 +1,153 @@
+package dev.millrace.balancer.run;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Check;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.Content;
+import dev.millrace.model.Extent;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Stored;
+import dev.millrace.model.TaskFile;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand.PublishFiles;
+import dev.millrace.model.catalog.CatalogCommand.PublishedFile;
+import dev.millrace.wire.task.FileTable;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Collects the output files of a job as its tasks finish, and checks that they can be published
+/// together: their names must be unique, and they must fit into one log entry. Not thread-safe. See
+/// decision 12.
+public final class OutputFileSet {
+  /// The maximum total size of all keys in UTF-8 bytes, which is half of the largest log entry.
+  static final long KEY_BYTES = 8 * ByteUnits.MIB;
+
+  private final ObjectKey prefix;
+  private final Map<String, Integer> tasks = new HashMap<>();
+  private long keyBytes;
+  private Optional<String> refusal = Optional.empty();
+
+  /// @param prefix the common prefix of the files' keys, without the trailing `/`
+  OutputFileSet(ObjectKey prefix) {
+    this.prefix = prefix;
+  }
+
+  /// Why the files can't be published together: two tasks wrote one of the same name, or there are
+  /// too many.
+  Optional<String> refusal() {
+    return refusal;
+  }
+
+  /// Adds the files that a task wrote.
+  void add(TaskResult result) {
+    try {
+      take(result);
+    } catch (MillraceException e) {
+      refusal = Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /// Removes the files of a task that will be rerun.
+  void remove(TaskResult result) {
+    for (TaskFile file : FileTable.read(result.state())) {
+      tasks.remove(file.name());
+      keyBytes -= key(prefix, file).utf8().length;
+    }
+  }
+
+  private void take(TaskResult result) {
+    for (TaskFile file : FileTable.read(result.state())) {
+      Integer other = tasks.putIfAbsent(file.name(), result.task());
+      if (other != null) {
+        int first = Math.min(other, result.task());
+        throw new MillraceException(
+            ErrorCode.BAD_INPUT,
+            "file '%s' of the result: pieces %s and %s both wrote it: use different file names for each piece"
+                .formatted(Text.printable(file.name()), first, Math.max(other, result.task())));
+      }
+      keyBytes += key(prefix, file).utf8().length;
+    }
+    if (tasks.size() > PublishFiles.FILES) {
+      throw tooLarge(tasks.size() + " files", PublishFiles.FILES + "");
+    }
+    if (keyBytes > KEY_BYTES) {
+      throw tooLarge(
+          "names of " + ByteUnits.format(keyBytes) + " together", ByteUnits.format(KEY_BYTES));
+    }
+  }
+
+  private static MillraceException tooLarge(String what, String most) {
+    return new MillraceException(
+        ErrorCode.TOO_LARGE,
+        "result: %s are more than the %s that a job may have: write fewer files, or archives, or run several jobs"
+            .formatted(what, most));
+  }
+
+  private static ObjectKey key(ObjectKey prefix, TaskFile file) {
+    return new ObjectKey(prefix + "/" + file.name());
+  }
+
+  /// Whether a result's file table lists only files of its own task, and matches the result's
+  /// extents.
+  public static boolean fits(JobId job, TaskResult result) {
+    List<TaskFile> files;
+    try {
+      files = FileTable.read(result.state());
+    } catch (MillraceException _) {
+      return false;
+    }
+    Manifest output = result.output();
+    Set<VersionId> versions = new HashSet<>();
+    int next = 0;
+    for (TaskFile file : files) {
+      if (!JobVersions.isFileOf(job, result.id(), file.version())
+          || !versions.add(file.version())
+          || file.extents() > output.extents().size() - next
+          || output.part(next, file.extents()).sizeBytes() != file.sizeBytes()) {
+        return false;
+      }
+      next += file.extents();
+    }
+    return next == output.extents().size();
+  }
+
+  /// Returns the files to publish for a completed job.
+  ///
+  /// @param results the results of all tasks, in order
+  public static List<PublishedFile> of(Job job, List<TaskResult> results) {
+    List<PublishedFile> files = new ArrayList<>();
+    for (TaskResult result : results) {
+      List<Extent> extents = result.output().extents();
+      int next = 0;
+      for (TaskFile file : FileTable.read(result.state())) {
+        Check.that(file.extents() <= extents.size() - next, "task %s lacks extents", result.id());
+        Manifest manifest = result.output().part(next, file.extents());
+        next += file.extents();
+        files.add(
+            new PublishedFile(
+                key(job.spec().outputKey(), file),
+                file.version(),
+                Stored.plain(
+                    file.sizeBytes(),
+                    file.md5(),
+                    new Content.Chunked(manifest),
+                    job.sessionKey(),
+                    Optional.of(job.id()))));
+      }
+      Check.that(next == extents.size(), "task %s has %d extents", result.id(), extents.size());
+    }
+    return files;
+  }
+}

@@ -1,0 +1,58 @@
+package dev.millrace.balancer.schedule;
+
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Problem;
+import java.time.Duration;
+import java.util.Optional;
+
+/// The tasks that a worker has lost since it last ran one to its end. Not thread-safe.
+///
+/// One failover can cost a worker all its running tasks, so these count as a single *round*. A new
+/// round begins with the loss of a task that was started after the previous round began.
+final class ConsecutiveTaskLosses {
+  private static final int REPORTED_ROUNDS = 3;
+
+  /// A shorter streak is only a reminder, because a failover or one unreadable input can explain
+  /// it.
+  static final Duration UNHEALTHY_AFTER = Duration.ofSeconds(20);
+
+  /// A report expires, because an idle worker can't show that it has recovered.
+  static final Duration REPORTED_FOR = Duration.ofHours(1);
+
+  private static final int MAX_ERROR_CHARS = 400;
+
+  private long tasks;
+  private long rounds;
+  private long firstRoundNanos;
+  private long lastRoundNanos;
+  private String lastError = "";
+
+  void lost(long startedNanos, String error, long now) {
+    if (tasks++ == 0) {
+      firstRoundNanos = now;
+    }
+    if (rounds == 0 || startedNanos - lastRoundNanos > 0) {
+      rounds++;
+      lastRoundNanos = now;
+    }
+    lastError =
+        error.length() > MAX_ERROR_CHARS ? error.substring(0, MAX_ERROR_CHARS) + "…" : error;
+  }
+
+  void reset() {
+    tasks = 0;
+    rounds = 0;
+  }
+
+  Optional<Problem> problem(NodeId worker, long now) {
+    if (rounds < REPORTED_ROUNDS || now - lastRoundNanos > REPORTED_FOR.toNanos()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Problem(
+            "worker %s has lost all of its last %s tasks (last error: %s)"
+                .formatted(worker.brief(), tasks, lastError),
+            "check that node's log and fix the cause, or restart the node. This report clears when the worker finishes a task",
+            lastRoundNanos - firstRoundNanos < UNHEALTHY_AFTER.toNanos()));
+  }
+}

@@ -1,0 +1,86 @@
+package dev.millrace.balancer.schedule;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.VolunteerId;
+import dev.millrace.model.task.VolunteerReputation;
+import dev.millrace.model.task.VolunteerVerdict;
+import dev.millrace.net.VolunteerLedger;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Synchronizes a [VolunteerTrust] with the catalog while jobs with volunteers are running.
+/// Thread-safe.
+public final class ReputationSync {
+  private static final Logger LOG = LoggerFactory.getLogger(ReputationSync.class);
+  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /// Runs an action under the lock that guards the `VolunteerTrust`.
+  interface Guard {
+    <T> T locked(Function<VolunteerTrust, T> step);
+  }
+
+  private final Guard guard;
+  private final Clock clock;
+  private final ReentrantLock exchanging = new ReentrantLock();
+  private volatile VolunteerLedger ledger = VolunteerLedger.NONE;
+  private volatile long askedNanos;
+
+  ReputationSync(Guard guard, Clock clock) {
+    this.guard = guard;
+    this.clock = clock;
+    this.askedNanos = clock.nanoTime() - FRESH_NANOS;
+  }
+
+  public void use(VolunteerLedger other) {
+    ledger = other;
+  }
+
+  public VolunteerLedger ledger() {
+    return ledger;
+  }
+
+  /// Calls [#refresh] about once a second.
+  void refreshIfDue() {
+    if (clock.nanoTime() - askedNanos >= FRESH_NANOS) {
+      refresh();
+    }
+  }
+
+  /// Saves the verdicts and reloads the reputations, ignoring catalog errors.
+  void refresh() {
+    try {
+      exchange();
+    } catch (MillraceException e) {
+      LOG.debug("event=reputations-kept reason=\"{}\"", e.getMessage());
+    }
+  }
+
+  /// Saves all verdicts, or throws. Call this before recording the results that the verdicts are
+  /// based on, so that the next balancer knows about every volunteer that was wrong.
+  void saveVerdicts() {
+    if (!guard.locked(VolunteerTrust::unsaved).isEmpty()) {
+      exchange();
+    }
+  }
+
+  private void exchange() {
+    exchanging.lock();
+    try {
+      askedNanos = clock.nanoTime();
+      List<VolunteerVerdict> verdicts = guard.locked(VolunteerTrust::unsaved);
+      Map<VolunteerId, VolunteerReputation> stored = ledger.record(verdicts);
+      guard.locked(trust -> {
+        trust.saved(verdicts.size(), stored);
+        return true;
+      });
+    } finally {
+      exchanging.unlock();
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package dev.millrace.balancer.schedule;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import dev.millrace.base.Digests;
+import dev.millrace.base.Text;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Content;
+import dev.millrace.model.Extent;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Stored;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionWriteSpec;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.Precondition;
+import dev.millrace.program.Combine;
+import dev.millrace.wire.task.ReductionResult;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.Optional;
+
+/// Assembles a job's result from its finished tasks, without reading or writing the data. Pure.
+final class ResultAssembler {
+  private ResultAssembler() {}
+
+  /// Returns the write order for one piece of the job's result.
+  static VersionWriteSpec orderOf(Job job, int piece, boolean whole) {
+    return order(job, JobVersions.resultVersionId(job.id()), piece, whole);
+  }
+
+  /// Returns the write order for intermediate output that the next stage reads. All tasks of a
+  /// stage write to one version that has no final piece, so `catalog rebuild` treats it as
+  /// unfinished.
+  static VersionWriteSpec orderOfStage(Job job, TaskId task) {
+    return order(job, JobVersions.ofStage(job.id(), task.stage()), task.task(), false);
+  }
+
+  /// Returns the command that stores the first stage's output for reuse by later jobs.
+  static CatalogCommand.CommitVersion keep(Job job, List<TaskResult> pieces) {
+    return new CatalogCommand.CommitVersion(
+        BucketName.PIECES,
+        new ObjectKey(job.id().toString()),
+        JobVersions.ofStage(job.id(), 0),
+        concatenation(job, pieces),
+        new Precondition.None());
+  }
+
+  private static VersionWriteSpec order(Job job, VersionId version, int piece, boolean whole) {
+    return new VersionWriteSpec(
+        job.spec().outputBucket(),
+        job.spec().outputKey(),
+        version,
+        job.sessionKey(),
+        piece,
+        whole,
+        whole,
+        false);
+  }
+
+  /// Returns the job's result, ready to be published.
+  ///
+  /// @param results the results of the last stage
+  static Stored result(Job job, Combine combine, List<TaskResult> results) {
+    return switch (combine) {
+      case Combine.ConcatenateInOrder _, Combine.Stages _ -> concatenation(job, results);
+      case Combine.Aggregate _ -> reduced(job, results.getFirst());
+      case Combine.Files _ -> throw new IllegalStateException("bug: files are no one answer");
+    };
+  }
+
+  private static Stored concatenation(Job job, List<TaskResult> results) {
+    Manifest manifest = Manifest.concatenation(results.stream().map(TaskResult::output).toList());
+    return Stored.plain(
+        manifest.sizeBytes(),
+        tag(results),
+        new Content.Chunked(manifest),
+        job.sessionKey(),
+        Optional.of(job.id()));
+  }
+
+  /// Computes the ETag of a concatenation, whose MD5 is unknown. It is the MD5 of each piece's
+  /// number and its chunks' ids and lengths, followed by `-` and the number of pieces. As with S3
+  /// multipart uploads, the tag is opaque and differs whenever the bytes differ, and the `-` shows
+  /// that it isn't the MD5 of the content. Two runs that produce the same bytes have different
+  /// tags.
+  private static String tag(List<TaskResult> results) {
+    MessageDigest digest = Digests.md5();
+    for (TaskResult result : results) {
+      digest.update((result.task() + "\n").getBytes(US_ASCII));
+      for (Extent extent : result.output().extents()) {
+        digest.update((extent.chunk() + " " + extent.lengthBytes() + "\n").getBytes(US_ASCII));
+      }
+    }
+    return Text.hex(digest.digest()) + "-" + results.size();
+  }
+
+  private static Stored reduced(Job job, TaskResult result) {
+    ReductionResult reductionResult = ReductionResult.of(result.output(), result.state());
+    return Stored.plain(
+        reductionResult.sizeBytes(),
+        reductionResult.md5(),
+        reductionResult.content(),
+        job.sessionKey(),
+        Optional.of(job.id()));
+  }
+}

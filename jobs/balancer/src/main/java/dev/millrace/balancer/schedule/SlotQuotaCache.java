@@ -1,0 +1,53 @@
+package dev.millrace.balancer.schedule;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobOwner;
+import dev.millrace.net.Catalog;
+import dev.millrace.wire.catalog.QuotaRecords;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Reads how many slots the owner of a job may use, at most once per second. Thread-safe.
+final class SlotQuotaCache {
+  private static final long FRESH_NANOS = 1_000_000_000L;
+
+  private record Known(Optional<Integer> slots, long readNanos) {}
+
+  private final QuotaRecords records;
+  private final Clock clock;
+  private final Map<String, Known> accounts = new ConcurrentHashMap<>();
+
+  SlotQuotaCache(Catalog catalog, Clock clock) {
+    this.records = new QuotaRecords(catalog::query);
+    this.clock = clock;
+  }
+
+  /// Returns the slot limit of a job's account, if it has one. While the catalog is unreachable,
+  /// the last known value is used.
+  Optional<Integer> of(Job job) {
+    return job.spec()
+        .owner()
+        .map(JobOwner::id)
+        .flatMap(account -> {
+          Known known = accounts.get(account);
+          if (known == null || clock.nanoTime() - known.readNanos >= FRESH_NANOS) {
+            known =
+                new Known(
+                    read(account, known == null ? Optional.of(1) : known.slots), clock.nanoTime());
+            accounts.put(account, known);
+          }
+          return known.slots;
+        });
+  }
+
+  private Optional<Integer> read(String account, Optional<Integer> otherwise) {
+    try {
+      return records.slots(account);
+    } catch (MillraceException _) {
+      return otherwise;
+    }
+  }
+}

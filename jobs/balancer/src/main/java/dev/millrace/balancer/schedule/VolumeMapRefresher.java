@@ -1,0 +1,112 @@
+package dev.millrace.balancer.schedule;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Clock;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.net.Catalog;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps the balancer's copy of the volume map up to date while jobs are running. Thread-safe.
+///
+/// About once per second it reads the pages containing the volumes that jobs depend on, the new
+/// volumes, and one more page in rotation. A lost output is therefore noticed promptly, however
+/// large the map is. The other rows only guide task placement, and may be stale.
+final class VolumeMapRefresher {
+  private static final Logger LOG = LoggerFactory.getLogger(VolumeMapRefresher.class);
+  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Catalog catalog;
+  private final Clock clock;
+  private final AtomicLong askedNanos;
+  private final Supplier<Set<VolumeId>> outputs;
+  private final ReentrantLock reading = new ReentrantLock();
+  private volatile VolumeLocations locations = VolumeLocations.NONE;
+
+  @GuardedBy("reading")
+  private Optional<VolumeId> newest = Optional.empty();
+
+  @GuardedBy("reading")
+  private Optional<VolumeId> cursor = Optional.empty();
+
+  /// @param outputs supplies the volumes that hold the outputs of finished tasks
+  VolumeMapRefresher(Catalog catalog, Clock clock, Supplier<Set<VolumeId>> outputs) {
+    this.outputs = outputs;
+    this.catalog = catalog;
+    this.clock = clock;
+    this.askedNanos = new AtomicLong(clock.nanoTime() - FRESH_NANOS);
+  }
+
+  /// Returns the volume map, or the previous one if the catalog doesn't respond.
+  ///
+  /// @param needed volumes that force a refresh if the map lacks them, even if it is recent
+  VolumeLocations read(Collection<VolumeId> needed) {
+    long now = clock.nanoTime();
+    long asked = askedNanos.get();
+    if ((now - asked >= FRESH_NANOS && askedNanos.compareAndSet(asked, now))
+        || !locations.knows(needed)) {
+      NavigableSet<VolumeId> wanted = new TreeSet<>(outputs.get());
+      wanted.addAll(needed);
+      reading.lock();
+      try {
+        refresh(wanted);
+      } catch (MillraceException e) {
+        LOG.debug("event=volume-map-kept reason=\"{}\"", e.getMessage());
+      } finally {
+        reading.unlock();
+      }
+    }
+    return locations;
+  }
+
+  @GuardedBy("reading")
+  private void refresh(NavigableSet<VolumeId> wanted) {
+    Map<VolumeId, Volume> read = new HashMap<>();
+    Page<Volume> turn = readPage(cursor, read, wanted);
+    boolean atEnd = turn.last();
+    while (!wanted.isEmpty()) {
+      long before = wanted.removeFirst().value() - 1;
+      readPage(before == 0 ? Optional.empty() : Optional.of(new VolumeId(before)), read, wanted);
+    }
+    for (Optional<VolumeId> after = newest; !atEnd; ) {
+      Page<Volume> page = readPage(after, read, wanted);
+      atEnd = page.last();
+      after = next(page);
+    }
+    cursor = next(turn);
+    newest = Stream.concat(newest.stream(), read.keySet().stream()).max(Comparator.naturalOrder());
+    locations = locations.with(read.values());
+  }
+
+  /// Adds a page to `read`, and takes its volumes out of `wanted`.
+  private Page<Volume> readPage(
+      Optional<VolumeId> after, Map<VolumeId, Volume> read, Set<VolumeId> wanted) {
+    Page<Volume> page = catalog.query(new CatalogQuery.ListVolumes(after));
+    for (Volume row : page.entries()) {
+      read.put(row.id(), row);
+      wanted.remove(row.id());
+    }
+    return page;
+  }
+
+  private static Optional<VolumeId> next(Page<Volume> page) {
+    return page.last() ? Optional.empty() : Optional.of(page.entries().getLast().id());
+  }
+}

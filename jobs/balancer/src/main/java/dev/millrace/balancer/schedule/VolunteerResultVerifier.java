@@ -1,0 +1,127 @@
+package dev.millrace.balancer.schedule;
+
+import dev.millrace.model.Evidence;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.VolunteerId;
+import dev.millrace.model.VolunteerUse;
+import dev.millrace.model.task.VolunteerVerdict.Kind;
+import dev.millrace.model.task.WorkerOffer;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Decides which volunteer results a job accepts, and who may compute a piece next. Not
+/// thread-safe. See decision 55.
+///
+/// When a result needs checking, only its digest is kept, as a *vote*, and the piece is queued
+/// again. It is settled by one of the cluster's own workers, or by two matching votes from
+/// different tokens, at least one of them trusted. After a mismatch or a failure, only the
+/// cluster's own workers get the piece, so volunteers can delay it at most twice.
+///
+/// For example, a new volunteer A returns digest X, and the piece then goes to a trusted volunteer
+/// B. If B also returns X, its result is accepted. If B returns Y, one of the cluster's workers
+/// computes the piece. If that gives Y too, B is recorded as having agreed, and A as wrong.
+final class VolunteerResultVerifier {
+  private record Vote(VolunteerId volunteer, Sha256 digest) {}
+
+  private final VolunteerUse use;
+  private final VolunteerTrust trust;
+  private final Map<Integer, Set<Vote>> votes = new HashMap<>();
+  private final Set<Integer> ownOnly = new HashSet<>();
+  private long seenRevision = -1;
+
+  VolunteerResultVerifier(VolunteerUse use, VolunteerTrust trust) {
+    this.use = use;
+    this.trust = trust;
+  }
+
+  /// Whether a worker may get a task.
+  boolean admits(TaskId task, WorkerOffer worker) {
+    if (worker.volunteer().isEmpty()) {
+      return true;
+    }
+    VolunteerId volunteer = worker.volunteer().get();
+    return task.stage() == 0
+        && !ownOnly.contains(task.task())
+        && trust.accepts(volunteer)
+        && votesOn(task.task()).stream()
+            .allMatch(vote -> trust.trusts(volunteer) && !vote.volunteer.equals(volunteer));
+  }
+
+  private Set<Vote> votesOn(int task) {
+    return votes.getOrDefault(task, Set.of());
+  }
+
+  /// Reserves a piece for the cluster's own workers, so that no volunteer gets it.
+  void withhold(int task) {
+    ownOnly.add(task);
+  }
+
+  /// Returns the result to accept, with its evidence, or empty if the piece must be computed again.
+  Optional<TaskResult> verify(TaskResult result, WorkerOffer worker) {
+    Optional<Sha256> digest = result.evidence().map(Evidence::digest);
+    if (worker.volunteer().isEmpty()) {
+      Optional<Evidence> confirmed =
+          votesOn(result.task()).stream()
+              .filter(vote -> digest.equals(Optional.of(vote.digest)))
+              .findFirst()
+              .map(vote -> new Evidence(vote.digest, Optional.of(vote.volunteer), false));
+      digest.ifPresent(truth -> settle(result.task(), truth));
+      return Optional.of(confirmed.map(result::with).orElse(result));
+    }
+    VolunteerId volunteer = worker.volunteer().get();
+    if (digest.isEmpty() || !trust.accepts(volunteer)) {
+      withhold(result.task());
+      return Optional.empty();
+    }
+    return count(result.task(), new Vote(volunteer, digest.get())).map(result::with);
+  }
+
+  private Optional<Evidence> count(int task, Vote vote) {
+    List<Vote> earlier = List.copyOf(votesOn(task));
+    if (earlier.isEmpty()
+        && use == VolunteerUse.SAMPLE
+        && trust.trusts(vote.volunteer)
+        && !trust.drawsCheck()) {
+      trust.note(vote.volunteer, Kind.UNCHECKED);
+      return Optional.of(new Evidence(vote.digest, Optional.of(vote.volunteer), true));
+    }
+    votes.computeIfAbsent(task, _ -> new LinkedHashSet<>()).add(vote);
+    if (earlier.size() == 1 && confirm(earlier.getFirst(), vote)) {
+      settle(task, vote.digest);
+      return Optional.of(new Evidence(vote.digest, Optional.of(vote.volunteer), false));
+    }
+    if (!earlier.isEmpty()) {
+      withhold(task);
+    }
+    return Optional.empty();
+  }
+
+  private boolean confirm(Vote first, Vote second) {
+    return first.digest.equals(second.digest)
+        && !first.volunteer.equals(second.volunteer)
+        && trust.accepts(first.volunteer)
+        && (trust.trusts(first.volunteer) || trust.trusts(second.volunteer));
+  }
+
+  private void settle(int task, Sha256 truth) {
+    for (Vote vote : votesOn(task)) {
+      trust.note(vote.volunteer, vote.digest.equals(truth) ? Kind.AGREED : Kind.WRONG);
+    }
+    votes.remove(task);
+  }
+
+  /// Whether trust in a volunteer may have changed since the previous call, so that the job's
+  /// results must be reviewed.
+  boolean reviewDue() {
+    boolean due = use.wanted() && seenRevision != trust.revision();
+    seenRevision = trust.revision();
+    return due;
+  }
+}

@@ -1,0 +1,260 @@
+package dev.millrace.instructions;
+
+import dev.millrace.instructions.RegexNode.Side;
+import dev.millrace.instructions.WordBoundaryPattern.State;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Matches lines against a [WordBoundaryPattern], which supports the word boundaries `\<` and `\>`.
+/// Whether a boundary matches depends on the bytes on both sides, so empty transitions are followed
+/// only once the next byte is known. Not thread-safe.
+///
+/// For example, `\<cat` is matched against `scat cat`. The `c` at offset 1 follows a letter, so the
+/// transition for `\<` is blocked. The `c` at offset 5 follows a space, so the transition is taken
+/// and `cat` matches.
+///
+/// A lazily built DFA decides whether a line matches (Aho, Sethi and Ullman 1986, section 3.7).
+/// Each DFA state is the set of NFA states after the last byte, plus the kind of that byte. The DFA
+/// is discarded when it uses too much memory. To locate the matches within a line, the NFA is
+/// simulated directly: each state carries its start offset, and earlier starts are followed first.
+final class WordBoundaryMatcher implements LinePattern.Finder {
+  private static final int MAX_SETS = 4_000;
+  private static final int MAX_MEMBERS = 1_000_000;
+  private static final int UNKNOWN = -1;
+  private static final int MATCHES = -2;
+
+  /// A DFA state: a set of NFA states, in the order in which they are followed, and the class of
+  /// the preceding byte.
+  @SuppressWarnings("ArrayRecordComponent") // compared by its content, and never changed
+  private record DfaState(int[] members, Side before) {
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof DfaState dfaState
+          && before == dfaState.before
+          && Arrays.equals(members, dfaState.members);
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * Arrays.hashCode(members) + before.hashCode();
+    }
+  }
+
+  private final List<State> states;
+  private final int begin;
+  private final byte[] kinds;
+  private final int lineEnd; // the byte class that stands for the end of a line
+
+  private final Map<DfaState, Integer> numbers = new HashMap<>();
+  private final List<DfaState> sets = new ArrayList<>();
+  private final List<int[]> next = new ArrayList<>();
+  private int members;
+
+  // Working state for following empty transitions.
+  private final int[] seen;
+  private int round;
+  private final int[] pending;
+  private int pendingCount;
+
+  // Working state for locating matches within a line.
+  private Targets now = new Targets();
+  private Targets then = new Targets();
+  private int partFrom;
+  private int partTo;
+
+  WordBoundaryMatcher(List<State> states, int begin, byte[] kinds) {
+    this.states = states;
+    this.begin = begin;
+    this.kinds = kinds;
+    int most = 0;
+    for (byte kind : kinds) {
+      most = Math.max(most, kind & 0xff);
+    }
+    this.lineEnd = most + 1;
+    this.seen = new int[states.size()];
+    this.pending = new int[2 * states.size() + 1];
+  }
+
+  @Override
+  public boolean matches(byte[] bytes, int start, int end) {
+    int set = number(new DfaState(new int[0], Side.NOTHING));
+    for (int i = start; i < end; i++) {
+      int to = next.get(set)[kinds[bytes[i] & 0xff] & 0xff];
+      if (to == UNKNOWN) {
+        to = step(set, bytes[i]);
+      }
+      if (to == MATCHES) {
+        return true;
+      }
+      set = to;
+    }
+    int to = next.get(set)[lineEnd];
+    if (to == UNKNOWN) {
+      boolean found = follow(sets.get(set), Side.NOTHING, new Targets());
+      to = found ? MATCHES : set;
+      next.get(set)[lineEnd] = to;
+    }
+    return to == MATCHES;
+  }
+
+  /// Returns the DFA state after the byte `b`, or [#MATCHES] if a match ends just before that byte.
+  private int step(int set, byte b) {
+    Targets targets = new Targets();
+    targets.on = b & 0xff;
+    Side side = Side.of(b);
+    if (follow(sets.get(set), side, targets)) {
+      next.get(set)[kinds[b & 0xff] & 0xff] = MATCHES;
+      return MATCHES;
+    }
+    DfaState dfaState = new DfaState(targets.distinct(), side);
+    if (sets.size() >= MAX_SETS || members + dfaState.members.length > MAX_MEMBERS) {
+      numbers.clear();
+      sets.clear();
+      next.clear();
+      members = 0;
+      return number(dfaState);
+    }
+    int to = number(dfaState);
+    next.get(set)[kinds[b & 0xff] & 0xff] = to;
+    return to;
+  }
+
+  private int number(DfaState dfaState) {
+    Integer known = numbers.get(dfaState);
+    if (known != null) {
+      return known;
+    }
+    int[] unknown = new int[lineEnd + 1];
+    Arrays.fill(unknown, UNKNOWN);
+    sets.add(dfaState);
+    next.add(unknown);
+    members += dfaState.members.length;
+    numbers.put(dfaState, sets.size() - 1);
+    return sets.size() - 1;
+  }
+
+  /// Follows the empty transitions from every NFA state in `dfaState`, and from the start state,
+  /// since a match may begin here.
+  ///
+  /// @return whether a match ends at this position
+  private boolean follow(DfaState dfaState, Side side, Targets targets) {
+    round++;
+    boolean found = false;
+    for (int member : dfaState.members) {
+      found |= follow(member, dfaState.before, side, targets);
+    }
+    found |= follow(begin, dfaState.before, side, targets);
+    return found;
+  }
+
+  /// Follows all empty transitions from one NFA state, skipping states already visited in this
+  /// round.
+  ///
+  /// @return whether a match ends at this position
+  private boolean follow(int from, Side before, Side side, Targets targets) {
+    boolean found = false;
+    push(from);
+    while (pendingCount > 0) {
+      switch (states.get(pending[--pendingCount])) {
+        case State.Found _ -> found = true;
+        case State.Fork fork -> {
+          push(fork.other());
+          push(fork.one());
+        }
+        case State.Pass pass -> {
+          if (pass.at().holds(before, side)) {
+            push(pass.next());
+          }
+        }
+        case State.Step step -> {
+          if (targets.on >= 0 && step.set().get(targets.on)) {
+            targets.add(step.next());
+          }
+        }
+      }
+    }
+    return found;
+  }
+
+  private void push(int state) {
+    if (seen[state] != round) {
+      seen[state] = round;
+      pending[pendingCount++] = state;
+    }
+  }
+
+  /// Collects the NFA states reached by consuming one byte, each with the offset at which its match
+  /// began.
+  private static final class Targets {
+    private int on = -1;
+    private int[] states = new int[8];
+    private int[] begins = new int[8];
+    private int begin;
+    private int count;
+
+    void add(int state) {
+      if (count == states.length) {
+        states = Arrays.copyOf(states, 2 * count);
+        begins = Arrays.copyOf(begins, 2 * count);
+      }
+      states[count] = state;
+      begins[count++] = begin;
+    }
+
+    int[] distinct() {
+      return Arrays.stream(states, 0, count).sorted().distinct().toArray();
+    }
+  }
+
+  @Override
+  public void parts(byte[] bytes, int start, int end, LinePattern.PartUse use) throws IOException {
+    int from = start;
+    while (from <= end && findFirst(bytes, start, end, from)) {
+      if (partTo > partFrom) {
+        use.part(partFrom, partTo);
+        from = partTo;
+      } else {
+        from = partTo + 1;
+      }
+    }
+  }
+
+  /// Finds the leftmost match at or after `from`, choosing the longest if several start at the same
+  /// offset.
+  private boolean findFirst(byte[] bytes, int start, int end, int from) {
+    partFrom = -1;
+    now.count = 0;
+    for (int at = from; at <= end; at++) {
+      Side before = at == start ? Side.NOTHING : Side.of(bytes[at - 1]);
+      Side side = at == end ? Side.NOTHING : Side.of(bytes[at]);
+      then.count = 0;
+      then.on = at == end ? -1 : bytes[at] & 0xff;
+      round++;
+      // Follow states in order of their start offsets, so that the earliest match claims any state
+      // that several matches reach.
+      for (int i = 0; i < now.count && (partFrom < 0 || now.begins[i] <= partFrom); i++) {
+        then.begin = now.begins[i];
+        if (follow(now.states[i], before, side, then)) {
+          partFrom = now.begins[i];
+          partTo = at;
+        }
+      }
+      then.begin = at;
+      if (partFrom < 0 && follow(begin, before, side, then)) {
+        partFrom = at;
+        partTo = at;
+      }
+      if (partFrom >= 0 && then.count == 0) {
+        break;
+      }
+      Targets free = now;
+      now = then;
+      then = free;
+    }
+    return partFrom >= 0;
+  }
+}

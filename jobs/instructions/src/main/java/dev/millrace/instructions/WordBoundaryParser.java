@@ -1,0 +1,148 @@
+package dev.millrace.instructions;
+
+import dev.millrace.instructions.BasicRegex.BadPatternException;
+import dev.millrace.instructions.RegexNode.At;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/// Parses the output of [BasicRegex]: the few forms of RE2's syntax that it uses, and `\<` and
+/// `\>`, which RE2 does not have.
+final class WordBoundaryParser {
+  private static final int BYTES = 256;
+  private static final int HEX = 16;
+
+  /// The maximum nesting depth of groups, which also bounds the parser's recursion.
+  private static final int DEEPEST = 500;
+
+  private final String regex;
+  private int at;
+  private int depth;
+
+  private WordBoundaryParser(String regex) {
+    this.regex = regex;
+  }
+
+  static RegexNode parse(String regex) throws BadPatternException {
+    return new WordBoundaryParser(regex).choice();
+  }
+
+  private RegexNode choice() throws BadPatternException {
+    if (depth++ == DEEPEST) {
+      throw new BadPatternException("more than " + DEEPEST + " groups within groups");
+    }
+    List<RegexNode> parts = new ArrayList<>(List.of(sequence()));
+    while (take("|")) {
+      parts.add(sequence());
+    }
+    depth--;
+    return parts.size() == 1 ? parts.getFirst() : new RegexNode.Choice(parts);
+  }
+
+  private RegexNode sequence() throws BadPatternException {
+    List<RegexNode> parts = new ArrayList<>();
+    while (at < regex.length() && regex.charAt(at) != '|' && regex.charAt(at) != ')') {
+      RegexNode part = one();
+      int read;
+      do {
+        read = at;
+        part = repeated(part);
+      } while (at > read);
+      parts.add(part);
+    }
+    return parts.size() == 1 ? parts.getFirst() : new RegexNode.Sequence(parts);
+  }
+
+  private RegexNode one() throws BadPatternException {
+    if (take("(?:")) {
+      RegexNode group = choice();
+      take(")");
+      return group;
+    }
+    if (take("[")) {
+      return set();
+    }
+    for (At place : At.values()) {
+      if (take(written(place))) {
+        return new RegexNode.Place(place);
+      }
+    }
+    BitSet one = new BitSet(BYTES);
+    one.set(character());
+    return new RegexNode.Bytes(one);
+  }
+
+  private static String written(At place) {
+    return switch (place) {
+      case LINE_BEGIN -> "\\A";
+      case LINE_END -> "\\z";
+      case WORD_BEGIN -> "\\<";
+      case WORD_END -> "\\>";
+      case WORD_EDGE -> "\\b";
+      case NO_WORD_EDGE -> "\\B";
+    };
+  }
+
+  private RegexNode repeated(RegexNode part) {
+    if (take("*")) {
+      return new RegexNode.Repeat(part, 0, RegexNode.Repeat.ANY);
+    }
+    if (take("+")) {
+      return new RegexNode.Repeat(part, 1, RegexNode.Repeat.ANY);
+    }
+    if (take("?")) {
+      return new RegexNode.Repeat(part, 0, 1);
+    }
+    if (take("{")) {
+      int close = regex.indexOf('}', at);
+      String[] bounds = regex.substring(at, close).split(",", -1);
+      at = close + 1;
+      return new RegexNode.Repeat(
+          part,
+          Integer.parseInt(bounds[0]),
+          bounds[1].isEmpty() ? RegexNode.Repeat.ANY : Integer.parseInt(bounds[1]));
+    }
+    return part;
+  }
+
+  private RegexNode set() {
+    boolean complement = take("^");
+    BitSet set = new BitSet(BYTES);
+    while (!take("]")) {
+      int low = character();
+      int high = take("-") ? character() : low;
+      set.set(low, Math.min(high, BYTES - 1) + 1);
+    }
+    if (complement) {
+      set.flip(0, BYTES);
+    }
+    return new RegexNode.Bytes(set);
+  }
+
+  private int character() {
+    char c = regex.charAt(at++);
+    if (c != '\\') {
+      return c;
+    }
+    char escaped = regex.charAt(at++);
+    return switch (escaped) {
+      case 't' -> '\t';
+      case 'n' -> '\n';
+      case 'f' -> '\f';
+      case 'r' -> '\r';
+      case 'x' -> {
+        int close = regex.indexOf('}', at);
+        int code = Integer.parseInt(regex, at + 1, close, HEX);
+        at = close + 1;
+        yield code;
+      }
+      default -> throw new IllegalStateException("bug: \\" + escaped + " in " + regex);
+    };
+  }
+
+  private boolean take(String text) {
+    boolean there = regex.startsWith(text, at);
+    at += there ? text.length() : 0;
+    return there;
+  }
+}

@@ -1,0 +1,147 @@
+package dev.millrace.instructions;
+
+import dev.millrace.instructions.BasicRegex.BadPatternException;
+import dev.millrace.instructions.RegexNode.At;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+
+/// A regular expression that contains the word boundaries `\<` or `\>`, which RE2 can't express. A
+/// boundary depends on the bytes both before and after a position, and neither byte has to be part
+/// of the match. The expression is compiled to a nondeterministic finite automaton (NFA; Thompson
+/// 1968).
+final class WordBoundaryPattern implements LinePattern {
+  /// The maximum number of NFA states. Nested repetitions multiply the number.
+  static final int MAX_STATES = 10_000;
+
+  /// A state of the automaton.
+  sealed interface State {
+    /// Consumes one byte that is in `set`.
+    record Step(BitSet set, int next) implements State {}
+
+    /// An empty transition that is taken only if the assertion `at` holds at the current position.
+    record Pass(At at, int next) implements State {}
+
+    /// Two empty transitions, both of which are followed.
+    record Fork(int one, int other) implements State {}
+
+    /// The accepting state.
+    record Found() implements State {}
+  }
+
+  private final List<State> states;
+  private final int begin;
+  private final byte[] kinds;
+
+  private WordBoundaryPattern(List<State> states, int begin) {
+    this.states = states;
+    this.begin = begin;
+    this.kinds = kinds(states);
+  }
+
+  /// @param regex in the syntax of [WordBoundaryParser]
+  static WordBoundaryPattern of(String regex) throws BadPatternException {
+    Compiler compiler = new Compiler();
+    int found = compiler.add(new State.Found());
+    int begin = compiler.compile(WordBoundaryParser.parse(regex), found);
+    return new WordBoundaryPattern(List.copyOf(compiler.states), begin);
+  }
+
+  @Override
+  public Finder finder() {
+    return new WordBoundaryMatcher(states, begin, kinds);
+  }
+
+  /// Assigns each byte an equivalence class ("kind"), numbered from 0. Bytes that no state
+  /// distinguishes share a class. There are at most 256 classes, which are stored as unsigned
+  /// bytes.
+  private static byte[] kinds(List<State> states) {
+    List<BitSet> sets = new ArrayList<>();
+    BitSet words = new BitSet();
+    for (int b = 0; b < 256; b++) {
+      words.set(b, RegexNode.Side.of((byte) b) == RegexNode.Side.WORD);
+    }
+    sets.add(words);
+    for (State state : states) {
+      if (state instanceof State.Step step && !sets.contains(step.set())) {
+        sets.add(step.set());
+      }
+    }
+    // Each set refines the classes found so far.
+    int[] kinds = new int[256];
+    int count = 1;
+    for (BitSet set : sets) {
+      int[] inside = new int[count];
+      Arrays.fill(inside, -1);
+      boolean[] outside = new boolean[count];
+      for (int b = 0; b < 256; b++) {
+        outside[kinds[b]] |= !set.get(b);
+      }
+      for (int b = 0; b < 256; b++) {
+        int kind = kinds[b];
+        if (set.get(b) && outside[kind]) {
+          inside[kind] = inside[kind] < 0 ? count++ : inside[kind];
+          kinds[b] = inside[kind];
+        }
+      }
+    }
+    byte[] packed = new byte[256];
+    for (int b = 0; b < 256; b++) {
+      packed[b] = (byte) kinds[b];
+    }
+    return packed;
+  }
+
+  /// Creates the states, from the end of an expression to its beginning.
+  private static final class Compiler {
+    private final List<State> states = new ArrayList<>();
+
+    int add(State state) throws BadPatternException {
+      if (states.size() == MAX_STATES) {
+        throw new BadPatternException("it is too large: write fewer repetitions");
+      }
+      states.add(state);
+      return states.size() - 1;
+    }
+
+    /// @param next the state after `node`
+    /// @return the first state
+    int compile(RegexNode node, int next) throws BadPatternException {
+      return switch (node) {
+        case RegexNode.Bytes bytes -> add(new State.Step(bytes.set(), next));
+        case RegexNode.Place place -> add(new State.Pass(place.at(), next));
+        case RegexNode.Sequence sequence -> {
+          int begin = next;
+          for (RegexNode part : sequence.parts().reversed()) {
+            begin = compile(part, begin);
+          }
+          yield begin;
+        }
+        case RegexNode.Choice choice -> {
+          int begin = compile(choice.parts().getLast(), next);
+          for (RegexNode part : choice.parts().reversed().subList(1, choice.parts().size())) {
+            begin = add(new State.Fork(compile(part, next), begin));
+          }
+          yield begin;
+        }
+        case RegexNode.Repeat repeat -> repeat(repeat, next);
+      };
+    }
+
+    private int repeat(RegexNode.Repeat repeat, int next) throws BadPatternException {
+      int begin = next;
+      if (repeat.most() == RegexNode.Repeat.ANY) {
+        begin = add(new State.Fork(next, next));
+        states.set(begin, new State.Fork(compile(repeat.part(), begin), next));
+      }
+      for (int i = repeat.least(); i < repeat.most(); i++) {
+        begin = add(new State.Fork(compile(repeat.part(), begin), next));
+      }
+      for (int i = 0; i < repeat.least(); i++) {
+        begin = compile(repeat.part(), begin);
+      }
+      return begin;
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package dev.millrace.instructions.sort;
+
+/// A text sort key that ignores some characters. It compares only letters, digits and blanks (`sort
+/// -d`), or only printable characters (`-i`).
+///
+/// @param dictionary true for `-d`, false for `-i`
+/// @param fold whether lower case counts as upper case
+record FilteredTextKey(LineEnds ends, KeyRange range, boolean dictionary, boolean fold)
+    implements SortKey {
+  private boolean isPicked(byte b) {
+    if (!dictionary) {
+      return b >= ' ' && b <= '~';
+    }
+    return (b >= 'a' && b <= 'z')
+        || (b >= 'A' && b <= 'Z')
+        || (b >= '0' && b <= '9')
+        || KeyRange.isBlank(b);
+  }
+
+  /// Iterates over the words of one key.
+  private final class Words {
+    private final byte[] bytes;
+    private final int to;
+    private int at;
+
+    Words(byte[] bytes, int start) {
+      this.bytes = bytes;
+      int end = ends.next(bytes, start);
+      this.at = range.from(bytes, start, end);
+      this.to = range.to(bytes, start, end);
+      toPicked();
+    }
+
+    private void toPicked() {
+      while (at < to && !isPicked(bytes[at])) {
+        at++;
+      }
+    }
+
+    long next() {
+      long seven = 0;
+      int count = 0;
+      while (count < TextWords.BYTES && at < to) {
+        byte b = bytes[at++];
+        int letter = fold && b >= 'a' && b <= 'z' ? b - ('a' - 'A') : b;
+        seven |= (long) letter << (Byte.SIZE * count++);
+        toPicked();
+      }
+      return at < to ? TextWords.full(seven) : TextWords.last(seven, count);
+    }
+  }
+
+  @Override
+  public long word(byte[] bytes, int start, int index) {
+    Words words = new Words(bytes, start);
+    for (int i = 0; i < index; i++) {
+      words.next();
+    }
+    return words.next();
+  }
+
+  @Override
+  public boolean isLast(long word) {
+    return TextWords.isLast(word);
+  }
+
+  @Override
+  public int words(byte[] bytes, int start, long[] target, int count) {
+    Words words = new Words(bytes, start);
+    for (int i = count; i < target.length; i++) {
+      target[i] = words.next();
+      if (TextWords.isLast(target[i])) {
+        return i + 1;
+      }
+    }
+    return target.length;
+  }
+
+  @Override
+  public int difference(byte[] bytes, int one, int other, int index) {
+    Words first = new Words(bytes, one);
+    Words second = new Words(bytes, other);
+    for (int i = 0; ; i++) {
+      long word = first.next();
+      if (word != second.next()) {
+        return i;
+      }
+      if (TextWords.isLast(word)) {
+        return -1;
+      }
+    }
+  }
+}

@@ -1,0 +1,257 @@
+package dev.millrace.sandbox;
+
+import dev.millrace.base.SandboxLevel;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Starts programs in bubblewrap. A shell executes `setpriv`, which drops root's privileges and
+/// then executes `bwrap`. All three are the same process, so an attempt needs only bubblewrap's two
+/// processes in addition to the program.
+final class BubblewrapStarter implements ProgramStarter {
+  private final SandboxResources resources;
+  private final ExposedFiles shown;
+  private final HostView view;
+  private final WarmShells shells;
+  private final Tools tools;
+  private final ProcessIds ids;
+  private final Set<String> lacking;
+  private final UnaryOperator<List<String>> weakened;
+
+  /// The programs of the machine that are needed.
+  ///
+  /// @param setpriv only needed for root
+  record Tools(Path bubblewrap, Optional<Path> setpriv) {}
+
+  /// @param shown makes the host's files available to programs
+  /// @param weakened changes bubblewrap's options, so that a test can see the self-test fail;
+  ///   otherwise returns them unchanged
+  BubblewrapStarter(
+      SandboxResources resources,
+      ExposedFiles shown,
+      HostView view,
+      WarmShells shells,
+      Tools tools,
+      UnaryOperator<List<String>> weakened)
+      throws IOException {
+    this.resources = resources;
+    this.shown = shown;
+    this.view = view;
+    this.shells = shells;
+    this.tools = tools;
+    this.ids = new ProcessIds(resources, shells.shell());
+    this.weakened = weakened;
+    Process help =
+        resources
+            .starter()
+            .start(List.of(tools.bubblewrap().toString(), "--help"), Map.of(), Path.of("/"));
+    String usage = new String(help.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    this.lacking =
+        BwrapOptions.OPTIONAL.stream()
+            .filter(option -> !usage.isEmpty() && !usage.contains(option + " "))
+            .collect(Collectors.toSet());
+  }
+
+  @Override
+  public SandboxLevel level() {
+    return lacking.isEmpty() && hasCgroups() ? SandboxLevel.FULL : SandboxLevel.WATCHED;
+  }
+
+  boolean hasCgroups() {
+    return resources
+        .cgroupFactory()
+        .controllers()
+        .containsAll(Set.of(Controller.MEMORY, Controller.PIDS));
+  }
+
+  boolean supports(String option) {
+    return !lacking.contains(option);
+  }
+
+  @Override
+  public Path shell() {
+    return shells.shell();
+  }
+
+  @Override
+  public SupervisedProcess start(SandboxRequest request) {
+    return startOnce(request, List.of(), List.of());
+  }
+
+  private SupervisedProcess startOnce(
+      SandboxRequest request, List<String> moreOptions, List<Path> inputs) {
+    if (request.image().isEmpty()) {
+      return start(request, StartScript.gated(shell(), request.command()), moreOptions, inputs);
+    }
+    resources.copyHostTools();
+    return start(
+        request,
+        ImageStart.firstProcess(request),
+        Stream.concat(BwrapOptions.FOR_IMAGE.stream(), moreOptions.stream()).toList(),
+        inputs);
+  }
+
+  /// Starts a program in a sandbox that has its own range of [ProcessIds].
+  SupervisedProcess startWithNewIds(SandboxRequest request) {
+    SupervisedProcess supervised =
+        startOnce(request, BwrapOptions.BLOCK, List.of(Path.of("/proc/self/fd/0")));
+    try {
+      supervised.awaitNamespaces().ifPresent(ids::vary);
+      supervised.stdin().write('\n');
+      supervised.stdin().flush();
+    } catch (IOException _) {
+      // The sandbox has ended, and its exit status will report why.
+    }
+    return supervised;
+  }
+
+  /// Implements [ProcessIds#vary].
+  void varyIds(Path firstProcess) {
+    ids.vary(firstProcess);
+  }
+
+  /// Starts a shell as the first process of a sandbox that is configured as in `request`. The shell
+  /// reads its commands from standard input.
+  ///
+  /// @param pipes three pipes, which the shell receives as descriptors 3 to 5
+  SupervisedProcess startInit(SandboxRequest request, List<Path> pipes) throws IOException {
+    for (Path pipe : pipes) {
+      handOver(pipe);
+    }
+    List<String> init = List.of(BwrapOptions.INIT, "-s");
+    Path program = shell();
+    if (request.image().isPresent()) {
+      resources.copyHostTools();
+      init = HostTools.commandWithLoader(BwrapOptions.INIT, "sh", "-s");
+      program = HostTools.loader(shown);
+    }
+    return start(
+        request.withOnly(init),
+        init,
+        BwrapOptions.FOR_INIT,
+        Stream.concat(pipes.stream(), Stream.of(program)).toList());
+  }
+
+  private SupervisedProcess start(
+      SandboxRequest request, List<String> command, List<String> moreOptions, List<Path> inputs) {
+    WarmShells.Shell shell = shells.take();
+    return shell
+        .cleanup()
+        .orUndo(() -> {
+          List<Path> files = new ArrayList<>();
+          for (ReadOnlyFile file : request.files()) {
+            Path open = shown.show(file.host(), file.folder());
+            shell.cleanup().add(() -> shown.release(open));
+            files.add(open);
+          }
+          boolean hasScratch = request.image().filter(ImageRoot::replacesScratch).isEmpty();
+          Optional<DiskScratch.Folder> scratch =
+              !hasScratch
+                  ? Optional.empty()
+                  : resources.scratch().orElseThrow().open(request.limits());
+          scratch.ifPresent(folder -> shell.cleanup().add(folder.remove()));
+          List<String> options =
+              weakened.apply(
+                  BwrapOptions.of(
+                      view,
+                      shown,
+                      request,
+                      files,
+                      scratch.map(DiskScratch.Folder::path),
+                      moreOptions,
+                      lacking));
+          handOverStreams(shell.process());
+          Cgroup cgroup = shell.cgroup();
+          if (level() == SandboxLevel.WATCHED) {
+            PolledGroup.preferAsOomVictim(shell.process().pid());
+            cgroup =
+                PolledGroup.inNamespace(
+                    cgroup,
+                    shell.process().toHandle(),
+                    request.limits(),
+                    hasScratch && scratch.isEmpty());
+          }
+          shell.go(request, separated(options), inputs, wrapped(command));
+          return resources.watch(
+              new SupervisedProcess.Parts(
+                  shell.process(),
+                  cgroup,
+                  request.limits(),
+                  () -> ran(shell.files().status()),
+                  () -> {},
+                  shell.cleanup(),
+                  scratch));
+        });
+  }
+
+  /// Transfers ownership of a pipe to the programs' user. A program that opens `/dev/stdin` reopens
+  /// its pipe, which only the owner may do.
+  private void handOver(Path pipe) throws IOException {
+    if (tools.setpriv().isPresent()) {
+      Files.setAttribute(pipe, "unix:uid", RunAs.OUTSIDE);
+    }
+  }
+
+  private void handOverStreams(Process shell) {
+    try {
+      for (int stream = 0; stream <= 2; stream++) {
+        handOver(Path.of("/proc/" + shell.pid() + "/fd/" + stream));
+      }
+    } catch (IOException _) {
+      // Either the shell has ended and will report why, or root lacks the permission, which only
+      // breaks paths such as `/dev/stdin`.
+    }
+  }
+
+  private List<String> wrapped(List<String> command) {
+    List<String> words = new ArrayList<>();
+    tools
+        .setpriv()
+        .ifPresent(setpriv -> {
+          String id = Integer.toString(RunAs.OUTSIDE);
+          words.addAll(List.of(setpriv.toString(), "--reuid", id, "--regid", id));
+          words.addAll(List.of("--clear-groups", "--no-new-privs"));
+        });
+    words.add(tools.bubblewrap().toString());
+    words.addAll(List.of("--args", Integer.toString(BwrapOptions.OPTIONS_DESCRIPTOR), "--"));
+    words.addAll(command);
+    return words;
+  }
+
+  private static byte[] separated(List<String> words) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    for (String word : words) {
+      bytes.write(word.getBytes(StandardCharsets.UTF_8));
+      bytes.write(0);
+    }
+    return bytes.toByteArray();
+  }
+
+  /// Whether the program was executed. Only then does bubblewrap write its exit code to the status
+  /// file.
+  private static boolean ran(Path status) {
+    try {
+      return Files.readString(status).contains("\"exit-code\"");
+    } catch (IOException e) {
+      return false; // bubblewrap did not get that far
+    }
+  }
+
+  /// What installed programs need, and the folders that an administrator has made visible.
+  List<String> furtherPaths() {
+    return Stream.concat(
+            view.installed().exposedPaths().stream().map(InstalledFiles.ExposedPath::inside),
+            view.shared().stream().map(Path::toString))
+        .toList();
+  }
+}

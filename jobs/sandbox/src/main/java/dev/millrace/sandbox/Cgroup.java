@@ -1,0 +1,74 @@
+package dev.millrace.sandbox;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/// The cgroup of one attempt. It limits the resources of the attempt's processes, and measures
+/// their usage. On a machine without cgroups nothing is limited, and all measurements are zero.
+/// Thread-safe.
+interface Cgroup {
+  /// Sets the limits for all its processes together.
+  void limit(SandboxLimits limits) throws IOException;
+
+  /// The files to which a process writes its id to join the cgroup, before it executes the program.
+  List<Path> joins();
+
+  /// Stops or continues all processes, and waits up to a second until this is done.
+  ///
+  /// @throws dev.millrace.base.MillraceException UNAVAILABLE on a machine without a freezer
+  void freeze(boolean frozen);
+
+  /// Kills all processes that are in the group now. A new child can escape, so the caller repeats
+  /// this until the group is [#empty].
+  void killAll();
+
+  /// Whether no process is left. This is always true on a machine without cgroups.
+  boolean empty();
+
+  /// The processes in the group. The list is empty if the machine can't track them.
+  default List<ProcessStat> members() {
+    return joins().isEmpty()
+        ? List.of()
+        : ProcessStat.of(CgroupFiles.processes(joins().getFirst().resolveSibling("")));
+  }
+
+  /// The limit for which the program must be killed now, if any.
+  default ExitClassifier.Cause poll() {
+    return ranOutOfMemory() ? ExitClassifier.Cause.OUT_OF_MEMORY : ExitClassifier.Cause.NONE;
+  }
+
+  /// The time until the next [#poll]. The kernel enforces a cgroup's limits by itself, so polling
+  /// only ends the processes that survived an OOM kill.
+  default Duration pollInterval() {
+    return Duration.ofSeconds(1);
+  }
+
+  /// The CPU time used so far.
+  long cpuNanos();
+
+  /// The memory in use now, without the page cache.
+  default long memoryBytes() {
+    return 0;
+  }
+
+  long memoryPeakBytes();
+
+  /// Whether a process was killed because the group had used all its memory.
+  boolean ranOutOfMemory();
+
+  /// Whether a process or thread failed to start because the cgroup had reached its process limit.
+  default boolean reachedProcessLimit() {
+    return false;
+  }
+
+  /// The number of periods in which the processes were throttled because they had used their CPU
+  /// quota.
+  long throttledPeriods();
+
+  /// Removes the group if it is empty.
+  ///
+  /// @return false when the kernel still uses it
+  boolean remove();
+}

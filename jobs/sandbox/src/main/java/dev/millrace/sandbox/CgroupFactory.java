@@ -1,0 +1,38 @@
+package dev.millrace.sandbox;
+
+import java.io.IOException;
+import java.util.Set;
+
+/// Creates the cgroups of attempts, in a dedicated folder of the kernel's hierarchy.
+interface CgroupFactory extends AutoCloseable {
+  /// The number of processes of an attempt that belong to the sandbox: bubblewrap outside, and
+  /// bubblewrap as the first process inside.
+  int OWN_PROCESSES = 2;
+
+  /// The period over which the CPU quota is measured.
+  long PERIOD_MICROS = 100_000;
+
+  /// The smallest quota that the kernel accepts.
+  long MIN_QUOTA_MICROS = 1000;
+
+  /// The CPU time allowed in each period.
+  static long quotaMicros(SandboxLimits limits) {
+    return Math.max(MIN_QUOTA_MICROS, Math.round(limits.cores() * PERIOD_MICROS));
+  }
+
+  /// The resources that can be limited or counted here.
+  Set<Controller> controllers();
+
+  /// A short description of the cgroups in use, or of why there are none.
+  String detail();
+
+  /// What the owner of the machine can do to get the missing controllers.
+  String remedy();
+
+  /// Creates a group without limits. `name` must not be in use.
+  Cgroup make(String name) throws IOException;
+
+  /// Removes the folder. No attempt may be running any more.
+  @Override
+  void close();
+}

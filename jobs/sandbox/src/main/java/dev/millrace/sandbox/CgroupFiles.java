@@ -1,0 +1,159 @@
+package dev.millrace.sandbox;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/// Reads and writes the kernel's cgroup files.
+final class CgroupFiles {
+  static final String PROCESSES = "cgroup.procs";
+
+  /// The state file of version 1's freezer.
+  static final String FREEZER_STATE = "freezer.state";
+
+  private static final int SETTLE_LOOKS = 1_000;
+  private static final long SETTLE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  /// Below this usage, the page cache isn't worth the cost of reading the statistics.
+  private static final long SMALL_USAGE_BYTES = 16L << 20;
+
+  private CgroupFiles() {}
+
+  static void write(Path file, Object value) throws IOException {
+    Files.write(
+        file, value.toString().getBytes(StandardCharsets.US_ASCII), StandardOpenOption.WRITE);
+  }
+
+  /// Writes to the file if it exists. Kernels differ in the files that they have.
+  static void writeIfThere(Path file, Object value) throws IOException {
+    try {
+      write(file, value);
+    } catch (NoSuchFileException e) {
+      // this kernel has no such limit
+    }
+  }
+
+  static String read(Path file) {
+    try {
+      return Files.readString(file).strip();
+    } catch (IOException e) {
+      return ""; // the group is gone, or this kernel has no such file
+    }
+  }
+
+  /// The number in a file, or 0 if the file does not contain a number.
+  static long number(Path file) {
+    return parse(read(file));
+  }
+
+  /// The number after `name` in a file of lines `name number`, or 0.
+  static long number(Path file, String name) {
+    return parse(read(file), name);
+  }
+
+  static long parse(String lines, String name) {
+    for (String line : lines.split("\n", -1)) {
+      if (line.startsWith(name + " ")) {
+        return parse(line.substring(name.length() + 1));
+      }
+    }
+    return 0;
+  }
+
+  /// The memory usage in a file, less the group's current page cache. The kernel reclaims the cache
+  /// before it enforces a limit, so a program that only reads a large file needs little memory.
+  static long withoutPageCache(KernelFiles counters, Path usage) {
+    long bytes = counters.number(usage);
+    if (bytes < SMALL_USAGE_BYTES) {
+      return bytes;
+    }
+    Path stat = usage.resolveSibling("memory.stat");
+    return Math.max(0, bytes - number(stat, "active_file") - number(stat, "inactive_file"));
+  }
+
+  static long parse(String text) {
+    try {
+      return Long.parseLong(text);
+    } catch (NumberFormatException e) {
+      return 0; // "max", or nothing
+    }
+  }
+
+  /// Waits up to a second until `holds` is true. The kernel stops a process only when it next
+  /// enters or leaves the kernel, so a process that is waiting for a disk stops only after the I/O
+  /// completes.
+  static void awaitCondition(BooleanSupplier holds) {
+    for (int i = 0; i < SETTLE_LOOKS && !holds.getAsBoolean(); i++) {
+      LockSupport.parkNanos(SETTLE_NANOS);
+    }
+  }
+
+  static List<Long> processes(Path group) {
+    List<Long> ids = new ArrayList<>();
+    read(group.resolve(PROCESSES)).lines().map(CgroupFiles::parse).forEach(ids::add);
+    return ids;
+  }
+
+  /// Kills the processes of a group.
+  static void killAll(Path group) {
+    long self = ProcessHandle.current().pid();
+    for (long id : processes(group)) {
+      if (id > 0 && id != self) { // 0 is a process that this process cannot see
+        ProcessHandle.of(id).ifPresent(ProcessHandle::destroyForcibly);
+      }
+    }
+  }
+
+  /// Removes a group without processes.
+  ///
+  /// @return false when the kernel still refuses
+  static boolean remove(Path group) {
+    try {
+      Files.deleteIfExists(group);
+      return true;
+    } catch (DirectoryNotEmptyException e) {
+      return false;
+    } catch (IOException e) {
+      return false; // EBUSY: a process has not fully ended
+    }
+  }
+
+  /// Kills the processes in the cgroups directly under `bases`, and removes those cgroups and the
+  /// bases. Paused processes are thawed, because under version 1 a frozen process doesn't die.
+  ///
+  /// @param bases one cgroup in each hierarchy that was used. All of them contain the same attempts
+  static void removeRemains(List<Path> bases) {
+    List<Path> attempts = bases.stream().flatMap(base -> inner(base).stream()).toList();
+    for (Path attempt : attempts) {
+      killAll(attempt);
+      try {
+        writeIfThere(attempt.resolve(FREEZER_STATE), "THAWED");
+      } catch (IOException e) {
+        // the kernel has removed it in the meantime
+      }
+    }
+    for (Path attempt : attempts) {
+      awaitCondition(() -> processes(attempt).isEmpty());
+      remove(attempt);
+    }
+    bases.forEach(CgroupFiles::remove);
+  }
+
+  private static List<Path> inner(Path base) {
+    try (Stream<Path> inner = Files.list(base)) {
+      return inner.filter(Files::isDirectory).toList();
+    } catch (IOException e) {
+      return List.of(); // the folder does not exist
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package dev.millrace.sandbox;
+
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The location of this process's cgroups in the file system. Version 1 has one hierarchy for each
+/// controller, or for several together. Version 2 has a single hierarchy. A machine can have both
+/// versions. (cgroups(7), proc_pid_mountinfo(5))
+///
+/// @param v1 the location for each version 1 controller
+/// @param v2 the location for version 2
+record CgroupMounts(Map<Controller, Place> v1, Optional<Place> v2) {
+  CgroupMounts {
+    v1 = Map.copyOf(v1);
+  }
+
+  /// This process's position in one cgroup hierarchy.
+  ///
+  /// @param own the path of this process's cgroup in the file system
+  /// @param group the cgroup's name within the kernel's hierarchy
+  record Place(Path mount, Path own, Path group) {}
+
+  private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{3})");
+  private static final int MOUNT_ROOT = 3;
+  private static final int MOUNT_POINT = 4;
+
+  /// Reads `/proc/self/mountinfo` and `/proc/self/cgroup`.
+  static CgroupMounts parse(String mounts, String groups) {
+    Map<Controller, Place> v1 = new EnumMap<>(Controller.class);
+    Optional<Place> v2 = Optional.empty();
+    for (String line : mounts.lines().toList()) {
+      int dash = line.indexOf(" - ");
+      if (dash < 0) {
+        continue;
+      }
+      String[] before = line.substring(0, dash).split(" ", -1);
+      String[] after = line.substring(dash + 3).split(" ", -1);
+      if (before.length <= MOUNT_POINT || after.length < 3) {
+        continue;
+      }
+      Path root = Path.of(unescaped(before[MOUNT_ROOT]));
+      Path mount = Path.of(unescaped(before[MOUNT_POINT]));
+      if (after[0].equals("cgroup2")) {
+        v2 = v2.or(() -> place(root, mount, groups, ""));
+      } else if (after[0].equals("cgroup")) {
+        List<String> options = List.of(after[2].split(","));
+        for (Controller controller : Controller.values()) {
+          String name = controller.kernelName();
+          if (options.contains(name)) {
+            place(root, mount, groups, name).ifPresent(place -> v1.putIfAbsent(controller, place));
+          }
+        }
+      }
+    }
+    return new CgroupMounts(v1, v2);
+  }
+
+  /// Returns the place of this process's group, if it is in the part of the tree that is mounted.
+  private static Optional<Place> place(Path root, Path mount, String groups, String controller) {
+    return group(groups, controller)
+        .filter(group -> group.startsWith(root))
+        .map(group -> new Place(mount, mount.resolve(root.relativize(group)).normalize(), group));
+  }
+
+  private static Optional<Path> group(String groups, String controller) {
+    for (String line : groups.lines().toList()) {
+      String[] fields = line.split(":", 3);
+      if (fields.length == 3
+          && (controller.isEmpty()
+              ? fields[0].equals("0")
+              : List.of(fields[1].split(",")).contains(controller))) {
+        return Optional.of(Path.of(fields[2]));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Decodes blanks and similar characters, which are written as a backslash and three octal
+  /// digits.
+  private static String unescaped(String text) {
+    return OCTAL
+        .matcher(text)
+        .replaceAll(match ->
+            Matcher.quoteReplacement(String.valueOf((char) Integer.parseInt(match.group(1), 8))));
+  }
+}

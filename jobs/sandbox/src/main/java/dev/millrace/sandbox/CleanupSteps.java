@@ -1,0 +1,76 @@
+package dev.millrace.sandbox;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Steps that release what was created for an attempt. They run once, in reverse order. Only one
+/// thread at a time may use this.
+final class CleanupSteps implements Runnable {
+  private static final Logger LOG = LoggerFactory.getLogger(CleanupSteps.class);
+
+  private final Deque<Runnable> steps = new ArrayDeque<>();
+
+  void add(Runnable step) {
+    steps.push(step);
+  }
+
+  /// Adds the step that closes a stream, and returns the stream.
+  <T extends Closeable> T close(T stream) {
+    add(() -> closeQuietly(stream));
+    return stream;
+  }
+
+  static void closeQuietly(Closeable stream) {
+    try {
+      stream.close();
+    } catch (IOException _) {
+      // The program didn't read the data that was still buffered.
+    }
+  }
+
+  void remove(Path file) {
+    add(() -> {
+      try {
+        Files.deleteIfExists(file);
+      } catch (IOException e) {
+        LOG.warn("event=sandbox-file-stays file={} reason=\"{}\"", file, e.getMessage());
+      }
+    });
+  }
+
+  /// A step whose effects must be undone when it fails.
+  interface Step<T> {
+    T run() throws IOException;
+  }
+
+  /// Runs `step`, and undoes everything if it fails.
+  ///
+  /// @throws MillraceException IO_ERROR for an `IOException`, and any other error from `step`
+  <T> T orUndo(Step<T> step) {
+    try {
+      return step.run();
+    } catch (IOException e) {
+      run();
+      throw new MillraceException(
+          ErrorCode.IO_ERROR, "start of a program: " + e + ": check the disk of the home", e);
+    } catch (RuntimeException e) {
+      run();
+      throw e;
+    }
+  }
+
+  @Override
+  public void run() {
+    while (!steps.isEmpty()) {
+      steps.pop().run();
+    }
+  }
+}

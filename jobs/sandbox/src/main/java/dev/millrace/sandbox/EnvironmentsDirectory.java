@@ -1,0 +1,73 @@
+package dev.millrace.sandbox;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The folder with the unpacked environments of a sandbox. Thread-safe.
+final class EnvironmentsDirectory {
+  private static final Logger LOG = LoggerFactory.getLogger(EnvironmentsDirectory.class);
+  private static final String SUFFIX = "-environments";
+
+  /// The script that deletes environments. A node has two seconds to stop, and deleting one
+  /// environment can take longer, so a separate process does it and may outlive the node.
+  private static final String REMOVE =
+      "trap '' HUP INT TERM; rm -rf -- \"$@\" || { chmod -R u+rwx -- \"$@\"; rm -rf -- \"$@\"; }";
+
+  private static final long REMOVE_MILLIS = 500;
+
+  private final ExposedFiles shown;
+  private final Path folder;
+
+  /// Removes what an earlier process has left.
+  EnvironmentsDirectory(ExposedFiles shown) {
+    this.shown = shown;
+    this.folder = Path.of(shown.folder() + SUFFIX);
+    Folders.remove(folder);
+  }
+
+  /// Creates a folder for [Sandbox#newEnvironmentFolder], with a name that no earlier process has
+  /// used.
+  Path newFolder() throws IOException {
+    // house: programs run these files, and their worker ends them
+    Path made = Files.createTempDirectory(shown.sibling(SUFFIX), "");
+    shown.handOver(made);
+    return made;
+  }
+
+  /// Removes all environments.
+  ///
+  /// @return false if the removal hasn't finished
+  boolean clear() {
+    File[] all = Objects.requireNonNullElse(folder.toFile().listFiles(), new File[0]);
+    try {
+      if (all.length > 0) {
+        List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", REMOVE, "sh"));
+        Stream.of(all).map(File::toString).forEach(words::add);
+        var builder =
+            new ProcessBuilder(words)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+        builder.environment().put("PATH", "/usr/bin:/bin");
+        if (!builder.start().waitFor(REMOVE_MILLIS, TimeUnit.MILLISECONDS)) {
+          return false;
+        }
+      }
+      Files.deleteIfExists(folder);
+      return true;
+    } catch (IOException e) {
+      LOG.warn("event=sandbox-file-stays folder={} reason=\"{}\"", folder, e.getMessage());
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    return false;
+  }
+}

@@ -1,0 +1,61 @@
+package dev.millrace.sandbox;
+
+import dev.millrace.base.Text;
+
+/// Decides how an attempt ended from what was seen of its processes. Pure.
+final class ExitClassifier {
+  /// The reason why the sandbox itself ended the program, if it did.
+  enum Cause {
+    NONE,
+    KILLED,
+    OUT_OF_TIME,
+    OUT_OF_MEMORY,
+    OUT_OF_PROCESSES,
+    OUT_OF_SCRATCH
+  }
+
+  /// The facts observed after an attempt has ended.
+  ///
+  /// @param status the exit status of the outermost process. A status above 128 means that a signal
+  ///   ended this process or the one that it waited for
+  /// @param ran whether the sandbox was set up and the program was executed
+  /// @param complaint the beginning of the attempt's standard error
+  record Observation(
+      int status, boolean ran, Cause cause, boolean ranOutOfMemory, String complaint) {}
+
+  private static final int SIGNAL = 128;
+  private static final int LAST_SIGNAL = 64;
+  private static final int KILL = 9;
+
+  private ExitClassifier() {}
+
+  static SandboxEnd end(Observation observed, SandboxLimits limits) {
+    if (observed.cause() == Cause.OUT_OF_TIME) {
+      return new SandboxEnd.OutOfTime(limits.timeMillis());
+    }
+    if (observed.ranOutOfMemory() || observed.cause() == Cause.OUT_OF_MEMORY) {
+      return new SandboxEnd.OutOfMemory(limits.memoryBytes());
+    }
+    if (observed.cause() == Cause.OUT_OF_PROCESSES) {
+      return new SandboxEnd.OutOfProcesses();
+    }
+    if (observed.cause() == Cause.OUT_OF_SCRATCH) {
+      return new SandboxEnd.OutOfScratch();
+    }
+    if (observed.cause() == Cause.KILLED) {
+      return new SandboxEnd.Signalled(KILL);
+    }
+    boolean signalled = observed.status() > SIGNAL && observed.status() <= SIGNAL + LAST_SIGNAL;
+    if (signalled) {
+      return new SandboxEnd.Signalled(observed.status() - SIGNAL);
+    }
+    return observed.ran()
+        ? new SandboxEnd.Exited(observed.status())
+        : neverRan(observed.complaint());
+  }
+
+  private static SandboxEnd neverRan(String complaint) {
+    String line = complaint.lines().findFirst().orElse("it ended without a message");
+    return new SandboxEnd.Refused(Text.printable(line));
+  }
+}

@@ -1,0 +1,293 @@
+package dev.millrace.sandbox;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Makes host files available to programs, at paths that the programs' user can open. If the node
+/// runs as an ordinary user, these are the files themselves. If it runs as root, programs run as an
+/// unprivileged user who can't enter root's folders. A file that this user can't open is then
+/// copied once, into a folder that only the user's group may enter.
+///
+/// A copy is named after the file's identity, size and times, so a file that has changed is copied
+/// again. When there are too many unused copies, some are removed. All copies are removed on close.
+/// Thread-safe.
+final class ExposedFiles {
+  /// The number of unused copies that are kept.
+  static final int MAX_IDLE = 32;
+
+  static final String PASSWD = "user:x:" + RunAs.INSIDE + ":" + RunAs.INSIDE + "::/tmp:/bin/sh\n";
+  static final String HOSTS = "127.0.0.1 localhost sandbox\n::1 localhost\n";
+  static final String GROUP = "user:x:" + RunAs.INSIDE + ":\n";
+
+  private final Path folder;
+  private final boolean copies;
+
+  @GuardedBy("this")
+  private final Map<Path, Copy> copied = new HashMap<>();
+
+  @GuardedBy("this")
+  private long uses;
+
+  /// A copy of `host`. `users` is the number of attempts using it, and `use` is the sequence number
+  /// of its latest use.
+  private record Copy(Path host, int users, long use) {}
+
+  private ExposedFiles(Path folder, boolean copies) {
+    this.folder = folder;
+    this.copies = copies;
+  }
+
+  /// @param folder the folder for copies. It is created, or emptied if it exists
+  /// @param copies whether this process runs as root
+  static ExposedFiles open(Path folder, boolean copies) throws IOException {
+    Folders.remove(folder);
+    Path parent = folder.getParent();
+    if (parent != null) {
+      Files.createDirectories(parent);
+    }
+    Files.createDirectory(folder, mode("rwx------"));
+    ExposedFiles files = new ExposedFiles(folder, copies);
+    Files.writeString(files.passwd(), PASSWD);
+    Files.writeString(files.group(), GROUP);
+    Files.writeString(files.hosts(), HOSTS);
+    files.open(files.hosts(), "r--r-----");
+    files.open(files.passwd(), "r--r-----");
+    files.open(files.group(), "r--r-----");
+    PythonSite.create(files);
+    files.open(folder, "rwx--x---");
+    return files;
+  }
+
+  private static FileAttribute<Set<PosixFilePermission>> mode(String text) {
+    return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
+  }
+
+  /// Sets the mode of a file, whose group becomes that of the programs.
+  void open(Path file, String mode) throws IOException {
+    if (copies) {
+      Files.setAttribute(file, "unix:gid", RunAs.OUTSIDE, LinkOption.NOFOLLOW_LINKS);
+    }
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
+  }
+
+  Path folder() {
+    return folder;
+  }
+
+  /// Returns a sibling of this folder with the same permissions, creating it if necessary.
+  Path sibling(String suffix) throws IOException {
+    Path sibling = Files.createDirectories(Path.of(folder + suffix), mode("rwx------"));
+    open(sibling, "rwx--x---");
+    return sibling;
+  }
+
+  /// Makes the user of the programs the owner of a folder.
+  void handOver(Path made) throws IOException {
+    if (copies) {
+      Files.setAttribute(made, "unix:uid", RunAs.OUTSIDE, LinkOption.NOFOLLOW_LINKS);
+    }
+    open(made, "rwx------");
+  }
+
+  Path passwd() {
+    return folder.resolve("passwd");
+  }
+
+  Path hosts() {
+    return folder.resolve("hosts");
+  }
+
+  Path group() {
+    return folder.resolve("group");
+  }
+
+  /// The path at which the program's user can open `host`, until [#release] is called with it.
+  ///
+  /// @throws MillraceException NO_SUCH_FILE, ACCESS_DENIED, INVALID_ARGUMENT, IO_ERROR
+  synchronized Path show(Path host, boolean isFolder) {
+    Map<String, Object> facts = requireFileIdentity(host, isFolder);
+    int mode = facts.get("mode") instanceof Integer bits ? bits : 0;
+    try {
+      if (!copies || isOpenToAll(host, mode)) {
+        return host;
+      }
+      Path copy = folder.resolve(nameOf(facts));
+      Copy known = copied.get(copy);
+      if (known == null && isFolder) {
+        copyFolder(host, copy);
+      } else if (known == null) {
+        copy(host, copy, (mode & 0100) != 0);
+      }
+      copied.put(copy, new Copy(host, known == null ? 1 : known.users() + 1, ++uses));
+      return copy;
+    } catch (NoSuchFileException e) {
+      throw gone(host, e);
+    } catch (IOException e) {
+      throw failure(ErrorCode.IO_ERROR, host, String.valueOf(e.getMessage()), "check the disk", e);
+    }
+  }
+
+  /// Checks that a file can be exposed, and returns its attributes. Links are rejected, because a
+  /// link would expose its target with this process's permissions.
+  ///
+  /// @throws MillraceException NO_SUCH_FILE, ACCESS_DENIED, INVALID_ARGUMENT, IO_ERROR
+  static Map<String, Object> requireFileIdentity(Path host, boolean isFolder) {
+    Map<String, Object> facts;
+    try {
+      facts =
+          Files.readAttributes(
+              host,
+              "unix:dev,ino,size,mode,lastModifiedTime,ctime,isRegularFile,isDirectory",
+              LinkOption.NOFOLLOW_LINKS);
+    } catch (NoSuchFileException e) {
+      throw gone(host, e);
+    } catch (IOException e) {
+      throw failure(ErrorCode.IO_ERROR, host, String.valueOf(e.getMessage()), "check the disk", e);
+    }
+    if (!Boolean.TRUE.equals(facts.get(isFolder ? "isDirectory" : "isRegularFile"))) {
+      throw failure(ErrorCode.INVALID_ARGUMENT, host, "not a regular file", "ship a file", null);
+    }
+    if (!Files.isReadable(host)) {
+      throw failure(ErrorCode.ACCESS_DENIED, host, "not readable", "let this user read it", null);
+    }
+    return facts;
+  }
+
+  private static MillraceException gone(Path host, IOException cause) {
+    return failure(ErrorCode.NO_SUCH_FILE, host, "it is missing", "ship it again", cause);
+  }
+
+  private static MillraceException failure(
+      ErrorCode code, Path file, String why, String remedy, @Nullable Throwable cause) {
+    return new MillraceException(code, "program file " + file + ": " + why + ": " + remedy, cause);
+  }
+
+  /// A name that no other file has. The same file has another name after a change.
+  private static String nameOf(Map<String, Object> facts) {
+    return Stream.of("dev", "ino", "size", "lastModifiedTime", "ctime")
+        .map(name ->
+            facts.get(name) instanceof FileTime time
+                ? Long.toString(time.to(TimeUnit.NANOSECONDS))
+                : String.valueOf(facts.get(name)))
+        .collect(Collectors.joining("-"));
+  }
+
+  /// Whether all users can read the file and enter all its folders. If the owner can execute the
+  /// file, all users must be able to.
+  private static boolean isOpenToAll(Path host, int mode) throws IOException {
+    if ((mode & 0004) == 0 || ((mode & 0100) != 0 && (mode & 0001) == 0)) {
+      return false;
+    }
+    Path folder = host.getParent();
+    return folder == null || othersMayEnter(folder);
+  }
+
+  /// Whether all users may enter a folder, and those above it.
+  static boolean othersMayEnter(Path folder) throws IOException {
+    for (Path at = folder.toRealPath(); at != null; at = at.getParent()) {
+      if (((int) Files.getAttribute(at, "unix:mode") & 0001) == 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// Copies a regular file so that the programs can read it.
+  synchronized void copy(Path host, Path copy, boolean executable) throws IOException {
+    Path fresh = folder.resolve("fresh");
+    Files.deleteIfExists(fresh);
+    Files.copy(host, fresh, LinkOption.NOFOLLOW_LINKS);
+    if (!Files.isRegularFile(fresh, LinkOption.NOFOLLOW_LINKS)) {
+      throw new NoSuchFileException(host.toString()); // it has just been replaced by something else
+    }
+    open(fresh, executable ? "r-xr-x---" : "r--r-----");
+    Files.move(fresh, copy, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  private void copyFolder(Path host, Path copy) throws IOException {
+    Folders.remove(copy);
+    try (Stream<Path> walk = Files.walk(host)) {
+      for (Path path : walk.toList()) {
+        Path target = copy.resolve(host.relativize(path));
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+          open(Files.createDirectory(target), "rwxr-x---");
+        } else {
+          copy(path, target, Files.isExecutable(path));
+        }
+      }
+    }
+  }
+
+  /// Ends a use of a path that [#show] returned.
+  synchronized void release(Path shown) {
+    Copy copy = copied.get(shown);
+    if (copy == null) {
+      return; // not a copy
+    }
+    copied.put(shown, new Copy(copy.host(), copy.users() - 1, copy.use()));
+    long idle = copied.values().stream().filter(other -> other.users() == 0).count();
+    if (idle > MAX_IDLE) {
+      Path oldest =
+          copied.entrySet().stream()
+              .filter(entry -> entry.getValue().users() == 0)
+              .min(Comparator.comparingLong(entry -> entry.getValue().use()))
+              .orElseThrow()
+              .getKey();
+      remove(oldest);
+    }
+  }
+
+  /// Removes the unused copies of files that are gone.
+  synchronized void removeOrphans() {
+    Map.copyOf(copied)
+        .forEach((path, copy) -> {
+          if (copy.users() == 0 && !Files.exists(copy.host())) {
+            remove(path);
+          }
+        });
+  }
+
+  @GuardedBy("this")
+  private void remove(Path copy) {
+    copied.remove(copy);
+    Folders.remove(copy);
+    try {
+      Files.deleteIfExists(copy);
+    } catch (IOException e) {
+      // removed with the folder at the end
+    }
+  }
+
+  /// Removes the folder. Also removes its parent, which several sandboxes share, if it is then
+  /// empty.
+  void close() {
+    Folders.remove(folder);
+    Path above = folder.getParent();
+    if (copies && above != null) {
+      try {
+        Files.deleteIfExists(above);
+      } catch (IOException e) {
+        // another sandbox still has a folder there
+      }
+    }
+  }
+}

@@ -1,0 +1,185 @@
+package dev.millrace.sandbox;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.SandboxLevel;
+import dev.millrace.sandbox.launcher.Launch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Starts programs through a [Launcher] on a machine without namespaces: under Landlock and a
+/// [SeccompAllowList], or without isolation if the kernel lacks Landlock.
+///
+/// The launcher starts a shell without variables, which waits for a line. Nothing that a user
+/// supplied is executed before that line, not even through `LD_PRELOAD`.
+final class LandlockStarter implements ProgramStarter {
+  private static final int PIPE_BYTES = 64 * 1024;
+
+  private static final List<String> DEVICES =
+      List.of("/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom");
+
+  /// Public information about the machine. The rest of `/proc` is excluded because it shows other
+  /// users' command lines.
+  private static final List<String> MACHINE =
+      List.of(
+          "/proc/cpuinfo",
+          "/proc/meminfo",
+          "/proc/stat",
+          "/proc/loadavg",
+          "/sys/devices/system/cpu",
+          "/etc/passwd",
+          "/etc/group",
+          "/etc/nsswitch.conf");
+
+  private final SandboxResources resources;
+  private final ExposedFiles shown;
+  private final HostView view;
+  private final Path shell;
+  private final int landlockAbi;
+
+  LandlockStarter(SandboxResources resources, HostView view, Path shell) {
+    this.resources = resources;
+    this.shown = resources.shown().orElseThrow();
+    this.view = view;
+    this.shell = shell;
+    CleanupSteps cleanup = new CleanupSteps();
+    int offered = cleanup.orUndo(() -> resources.launchers().take(cleanup).landlockAbi());
+    cleanup.run();
+    this.landlockAbi = Math.min(offered, resources.facts().maxLandlockAbi());
+  }
+
+  @Override
+  public SandboxLevel level() {
+    return landlockAbi > 0 ? SandboxLevel.RESTRICTED : SandboxLevel.NONE;
+  }
+
+  @Override
+  public Path shell() {
+    return shell;
+  }
+
+  int landlockAbi() {
+    return landlockAbi;
+  }
+
+  @Override
+  public SupervisedProcess start(SandboxRequest request) {
+    return resources.prepare((name, cgroup, cleanup) -> start(request, name, cgroup, cleanup));
+  }
+
+  private SupervisedProcess start(
+      SandboxRequest request, String name, Cgroup cgroup, CleanupSteps cleanup) throws IOException {
+    RunFolder folder = new RunFolder(shown, request, level(), name, cleanup);
+    RealPaths paths = new RealPaths(request, folder.path(), folder.scratch(), cleanup);
+    Map<String, String> environment = paths.environment();
+    PythonSite.relocate(environment, shown);
+    environment.putIfAbsent("TZ", "UTC"); // as in a namespace, which hides /etc/localtime
+    if (level() == SandboxLevel.RESTRICTED) {
+      avoidDeniedPaths(request, paths, environment);
+    }
+    Path orders =
+        folder.write(
+            "orders",
+            StartScript.orders(request, folder.scratch(), environment, paths.command())
+                .getBytes(UTF_8));
+    Launcher launcher = resources.launchers().take(cleanup);
+    Cgroup group =
+        PolledGroup.onDisk(cgroup, launcher.handle(), request.limits(), folder.scratch());
+    Process process = launch(launcher, request, folder, orders, cleanup);
+    PolledGroup.preferAsOomVictim(process.pid());
+    cgroup.limit(request.limits());
+    join(cgroup, process);
+    process.getOutputStream().write(StartScript.GO.getBytes(UTF_8));
+    return resources.watch(
+        new SupervisedProcess.Parts(
+            process, group, request.limits(), () -> true, () -> {}, cleanup, Optional.empty()));
+  }
+
+  /// Git fails if `/etc/gitconfig` exists but is unreadable, and Java ignores `TMPDIR`.
+  private static void avoidDeniedPaths(
+      SandboxRequest request, RealPaths paths, Map<String, String> environment) {
+    environment.putIfAbsent("GIT_CONFIG_NOSYSTEM", "1");
+    // Millrace's own JVMs don't need the option, and would echo it into their error messages.
+    if (!request.command().contains("/program/java/bin/java")) {
+      environment.merge(
+          "JAVA_TOOL_OPTIONS",
+          "-Djava.io.tmpdir=" + paths.scratch(),
+          (given, added) -> added + " " + given);
+    }
+  }
+
+  private static void join(Cgroup cgroup, Process process) {
+    try {
+      for (Path members : cgroup.joins()) {
+        CgroupFiles.write(members, process.pid());
+      }
+    } catch (IOException _) {
+      // These levels only guarantee the limits that are enforced by polling.
+    }
+  }
+
+  private Process launch(
+      Launcher launcher,
+      SandboxRequest request,
+      RunFolder folder,
+      Path orders,
+      CleanupSteps cleanup)
+      throws IOException {
+    boolean relaxed = request.trust() == SandboxRequest.Trust.RELAXED;
+    List<String> readable = new ArrayList<>(MACHINE);
+    readable.add(PythonSite.folder(shown).toString());
+    Stream.concat(view.readable().stream(), folder.readable().stream())
+        .forEach(path -> readable.add(path.toString()));
+    List<String> writable = new ArrayList<>(DEVICES);
+    writable.add(folder.scratch().toString());
+    request
+        .software()
+        .ifPresent(software ->
+            (software.writable() ? writable : readable).add(software.host().toString()));
+    boolean unpacks =
+        request.software().filter(it -> it.access() == EnvironmentFolder.Access.UNPACK).isPresent();
+    if (relaxed) {
+      readable.addAll(List.of("/proc", "/sys/fs/cgroup"));
+      writable.add("/dev/shm");
+    }
+    Path filter =
+        folder.write(
+            "filter",
+            SeccompAllowList.bytes(
+                resources.architecture().orElseThrow(), landlockAbi, relaxed, unpacks));
+    CleanupSteps spareEnds = new CleanupSteps();
+    try {
+      List<ReusablePipe> pipes = List.of(pipe(spareEnds), pipe(spareEnds), pipe(spareEnds));
+      Launch launch =
+          new Launch(
+              StartScript.waiting(shell, List.of(), orders),
+              pipes.stream().map(pipe -> pipe.path().toString()).toList(),
+              resources.facts().root() ? RunAs.OUTSIDE : Launch.SAME_USER,
+              landlockAbi,
+              filter.toString(),
+              readable,
+              writable);
+      return launcher.start(
+          launch,
+          cleanup.close(pipes.get(0).openWriter()),
+          cleanup.close(pipes.get(1).openReader()),
+          cleanup.close(pipes.get(2).openReader()));
+    } finally {
+      spareEnds.run();
+    }
+  }
+
+  private ReusablePipe pipe(CleanupSteps cleanup) throws IOException {
+    ReusablePipe pipe = new ReusablePipe(PIPE_BYTES, cleanup);
+    if (resources.facts().root()) { // Only the owner of a pipe can open it as /dev/stdin.
+      Files.setAttribute(pipe.path(), "unix:uid", RunAs.OUTSIDE);
+    }
+    return pipe;
+  }
+}

@@ -1,0 +1,77 @@
+package dev.millrace.sandbox;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+/// Stands in for cgroups on a machine that has no usable ones. It limits and measures nothing.
+record NoCgroups(String detail, String remedy) implements CgroupFactory {
+  @Override
+  public Set<Controller> controllers() {
+    return Set.of();
+  }
+
+  @Override
+  public Cgroup make(String name) {
+    return new Unlimited();
+  }
+
+  @Override
+  public void close() {}
+
+  private record Unlimited() implements Cgroup {
+    @Override
+    public void limit(SandboxLimits limits) {}
+
+    @Override
+    public List<Path> joins() {
+      return List.of();
+    }
+
+    @Override
+    public void freeze(boolean frozen) {
+      throw noFreezer();
+    }
+
+    @Override
+    public void killAll() {}
+
+    @Override
+    public boolean empty() {
+      return true;
+    }
+
+    @Override
+    public long cpuNanos() {
+      return 0;
+    }
+
+    @Override
+    public long memoryPeakBytes() {
+      return 0;
+    }
+
+    @Override
+    public boolean ranOutOfMemory() {
+      return false;
+    }
+
+    @Override
+    public long throttledPeriods() {
+      return 0;
+    }
+
+    @Override
+    public boolean remove() {
+      return true;
+    }
+  }
+
+  static MillraceException noFreezer() {
+    return new MillraceException(
+        ErrorCode.UNAVAILABLE,
+        "pausing a program: this machine has no cgroup freezer: let it run, or cancel it");
+  }
+}

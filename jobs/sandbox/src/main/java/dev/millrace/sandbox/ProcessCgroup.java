@@ -1,0 +1,99 @@
+package dev.millrace.sandbox;
+
+import dev.millrace.base.MillraceException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// A cgroup that limits this process itself. It doesn't require root if the machine lets users
+/// create cgroups.
+public final class ProcessCgroup implements AutoCloseable {
+  private static final int THREADS = 4096;
+  private static final String NAME = "millrace-volunteer";
+
+  private final ProcessStarter starter = new ProcessStarter();
+  private final MachineFacts facts = new SystemFacts();
+  private final Scopes scopes = new SystemdScopes(facts, starter, NAME);
+
+  /// Maps each cgroup that the process has joined to the one to which it returns on close.
+  private final Map<Path, Path> joined = new LinkedHashMap<>();
+
+  private Optional<Cgroup> cgroup = Optional.empty();
+  private boolean limitsCores;
+
+  private ProcessCgroup() {}
+
+  /// Moves this process into a new group, as far as the machine allows that.
+  public static ProcessCgroup enter(double cores, long memoryBytes) {
+    var own = new ProcessCgroup();
+    try {
+      own.join(new SandboxLimits(memoryBytes, THREADS, cores, memoryBytes, Long.MAX_VALUE));
+    } catch (IOException | MillraceException _) {
+      own.close();
+    }
+    return own;
+  }
+
+  private void join(SandboxLimits limits) throws IOException {
+    // Nothing may stay on the disk, so the list of folders is not kept.
+    // house: it holds the names of control groups
+    Path noted = Files.createTempFile(NAME, "");
+    CgroupFactory cgroupFactory;
+    try {
+      cgroupFactory = new CgroupFinder(facts, scopes, noted, NAME).open();
+    } finally {
+      Files.deleteIfExists(noted);
+    }
+    Cgroup made = cgroupFactory.make(Long.toString(facts.process()));
+    cgroup = Optional.of(made);
+    made.limit(limits);
+    for (Path file : made.joins()) {
+      Path folder = Objects.requireNonNull(file.getParent());
+      Path base = Objects.requireNonNull(folder.getParent());
+      removeRemains(base);
+      Path leaf = base.resolveSibling(CgroupsV2.SUPERVISOR);
+      joined.put(folder, Files.isDirectory(leaf) ? leaf : base.resolve(".."));
+      CgroupFiles.write(file, facts.process());
+    }
+    limitsCores = cgroupFactory.controllers().contains(Controller.CPU);
+  }
+
+  /// Removes the empty groups of processes that were killed.
+  private static void removeRemains(Path base) throws IOException {
+    try (Stream<Path> entries = Files.list(base)) {
+      entries
+          .filter(entry -> String.valueOf(entry.getFileName()).matches("[0-9]+"))
+          .filter(
+              entry -> !Files.exists(Path.of("/proc").resolve(String.valueOf(entry.getFileName()))))
+          .forEach(CgroupFiles::remove);
+    }
+  }
+
+  /// Whether the kernel limits this process's CPU time.
+  public boolean limitsCores() {
+    return limitsCores;
+  }
+
+  /// Leaves the cgroup and removes it, without killing any process.
+  @Override
+  public void close() {
+    limitsCores = false;
+    for (Path outside : joined.values()) {
+      try {
+        CgroupFiles.write(outside.resolve(CgroupFiles.PROCESSES), facts.process());
+      } catch (IOException _) {
+        // The group stays, and is removed at the next start.
+      }
+    }
+    cgroup.ifPresent(Cgroup::remove);
+    joined.keySet().stream().map(Path::getParent).forEach(CgroupFiles::remove);
+    joined.clear();
+    scopes.close();
+    starter.close();
+  }
+}

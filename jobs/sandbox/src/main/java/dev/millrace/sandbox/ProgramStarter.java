@@ -1,0 +1,17 @@
+package dev.millrace.sandbox;
+
+import dev.millrace.base.SandboxLevel;
+import java.nio.file.Path;
+
+/// Starts programs at one level of isolation.
+sealed interface ProgramStarter permits BubblewrapStarter, LandlockStarter {
+  SandboxLevel level();
+
+  Path shell();
+
+  /// Starts a program. The caller must close the result.
+  ///
+  /// @throws dev.millrace.base.MillraceException NO_SUCH_FILE, ACCESS_DENIED or INVALID_ARGUMENT
+  ///   for a file of the request; IO_ERROR
+  SupervisedProcess start(SandboxRequest request);
+}

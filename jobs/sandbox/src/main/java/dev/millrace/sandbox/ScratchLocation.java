@@ -1,0 +1,53 @@
+package dev.millrace.sandbox;
+
+import dev.millrace.base.MillraceException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Decides whether a program's scratch space is in memory or on disk, and manages the mount point
+/// for on-disk scratch.
+final class ScratchLocation {
+  private static final Logger LOG = LoggerFactory.getLogger(ScratchLocation.class);
+  private static final String SUFFIX = "-scratch";
+
+  private final ExposedFiles shown;
+  private final DiskScratch disk;
+  private final Path parent;
+  private final Path mountPoint;
+
+  ScratchLocation(ExposedFiles shown, DiskScratch disk) {
+    this.shown = shown;
+    this.disk = disk;
+    this.parent = Path.of(shown.folder() + SUFFIX);
+    this.mountPoint = parent.resolve("mount");
+  }
+
+  /// Opens a folder on the disk, or returns nothing if the scratch is in memory.
+  Optional<DiskScratch.Folder> open(SandboxLimits limits) throws IOException {
+    if (limits.scratchBytes() <= limits.memoryBytes()) {
+      return Optional.empty();
+    }
+    return disk.open(mountPoint(), limits.scratchBytes());
+  }
+
+  /// Returns the mount point, after creating the folder above it.
+  Path mountPoint() throws IOException {
+    var _ = shown.sibling(SUFFIX);
+    return mountPoint;
+  }
+
+  /// Calls [DiskScratch#clear], and removes the mount point. A failure is logged.
+  void clear() {
+    try {
+      disk.clear(mountPoint);
+      Files.deleteIfExists(mountPoint);
+      Files.deleteIfExists(parent);
+    } catch (IOException | MillraceException e) {
+      LOG.warn("event=sandbox-file-stays folder={} reason=\"{}\"", parent, e.getMessage());
+    }
+  }
+}

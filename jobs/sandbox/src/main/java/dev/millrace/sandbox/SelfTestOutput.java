@@ -1,0 +1,76 @@
+package dev.millrace.sandbox;
+
+import dev.millrace.sandbox.SandboxReport.Property;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Interprets the output of the self-test script `look.sh`, which runs inside a sandbox. Pure. A
+/// property holds if there was at least one attempt to break it and all attempts failed, so a run
+/// without attempts proves nothing.
+record SelfTestOutput(List<String> lines) {
+  private static final String VARIABLE = "variable ";
+  private static final String END = "end";
+
+  /// Variables that shells set themselves.
+  private static final Set<String> OF_SHELLS = Set.of("PWD", "OLDPWD", "SHLVL", "_");
+
+  SelfTestOutput {
+    lines = List.copyOf(lines);
+  }
+
+  static SelfTestOutput parse(String output) {
+    return new SelfTestOutput(output.lines().toList());
+  }
+
+  /// @param end how the script ended, which is included in the report if the script didn't get far
+  ///   enough
+  Property property(IsolationProperty trait, SandboxEnd end) {
+    List<String> broke = attempts("broke", trait);
+    if (!broke.isEmpty()) {
+      return Property.missing(
+          trait.title(), "broken: " + String.join("; ", broke), SandboxAdvice.REPORT);
+    }
+    List<String> held = attempts("held", trait);
+    if (held.isEmpty() || !lines.contains(END)) {
+      return Property.missing(
+          trait.title(), "the test could not be done: " + end, SandboxAdvice.untested(end));
+    }
+    String first = held.getFirst();
+    return Property.held(
+        trait.title(), held.size() == 1 ? first : first + ", and " + (held.size() - 1) + " more");
+  }
+
+  private List<String> attempts(String word, IsolationProperty trait) {
+    String start = word + " " + trait.key() + " ";
+    return lines.stream()
+        .filter(line -> line.startsWith(start))
+        .map(line -> line.substring(start.length()))
+        .toList();
+  }
+
+  /// Whether programs see only the variables that they were given.
+  Property environment(SandboxEnd end) {
+    String title = IsolationProperty.ENVIRONMENT.title();
+    Set<String> strange = new TreeSet<>();
+    List<String> seen = new ArrayList<>();
+    for (String line : lines) {
+      if (line.startsWith(VARIABLE)) {
+        String name = line.substring(VARIABLE.length()).split("=", 2)[0];
+        seen.add(name);
+        if (!OF_SHELLS.contains(name) && !SandboxRequest.standardEnvironment().containsKey(name)) {
+          strange.add(name);
+        }
+      }
+    }
+    if (!strange.isEmpty()) {
+      return Property.missing(title, "broken: these can be read: " + strange, SandboxAdvice.REPORT);
+    }
+    if (seen.isEmpty() || !lines.contains(END)) {
+      return Property.missing(
+          title, "the test could not be done: " + end, SandboxAdvice.untested(end));
+    }
+    return Property.held(title, "read the variables of every process inside");
+  }
+}

@@ -1,0 +1,443 @@
+package dev.millrace.sandbox;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.sandbox.ExitClassifier.Cause;
+import dev.millrace.sandbox.launcher.ProcessTree;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One execution of a program. A dedicated thread watches it from the start, stops it when it
+/// exceeds a limit, and then makes sure that no process or cgroup is left.
+///
+/// ```
+/// running ──▶ paused ──▶ running          pause, resume
+///    └───────────┴─────▶ ended            by itself, by a signal, at a limit; the group is empty
+///                          └──▶ closed    files and streams are released
+/// ```
+final class SupervisedProcess implements RunningProgram {
+  private static final Logger LOG = LoggerFactory.getLogger(SupervisedProcess.class);
+
+  /// The shortest time between two checks of the limits.
+  private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  /// How many times to check for killed processes. A process that is in a system call finishes the
+  /// call before it dies.
+  private static final int SWEEPS = 2_000;
+
+  private static final long FIRST_SWEEP_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+  private static final long LAST_SWEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  /// The resources that make up an attempt.
+  ///
+  /// @param ran reports, after the attempt has ended, whether the program was executed
+  /// @param killGroup kills processes that the cgroup doesn't cover
+  /// @param cleanUp releases everything that was created for the attempt
+  /// @param scratch present if the program's `/tmp` is on disk
+  record Parts(
+      Process process,
+      Cgroup cgroup,
+      SandboxLimits limits,
+      BooleanSupplier ran,
+      Runnable killGroup,
+      Runnable cleanUp,
+      Optional<DiskScratch.Folder> scratch) {}
+
+  private final Parts parts;
+  private final Clock clock;
+  private final PeekableInput stderr;
+  private final CompletableFuture<SandboxEnd> end = new CompletableFuture<>();
+
+  @GuardedBy("this")
+  private Cause cause = Cause.NONE;
+
+  @GuardedBy("this")
+  private boolean over;
+
+  @GuardedBy("this")
+  private boolean closed;
+
+  @GuardedBy("this")
+  private boolean paused;
+
+  @GuardedBy("this")
+  private long resumedNanos;
+
+  @GuardedBy("this")
+  private long usedNanos;
+
+  @GuardedBy("this")
+  private long limitMillis;
+
+  @GuardedBy("this")
+  private long cpuNanos;
+
+  @GuardedBy("this")
+  private long memoryPeakBytes;
+
+  @GuardedBy("this")
+  private long throttledPeriods;
+
+  private volatile boolean reachedProcessLimit;
+
+  private SupervisedProcess(Parts parts, Clock clock) {
+    this.parts = parts;
+    this.clock = clock;
+    this.stderr = new PeekableInput(parts.process().getErrorStream());
+    this.resumedNanos = clock.nanoTime();
+    this.limitMillis = parts.limits().timeMillis();
+  }
+
+  static SupervisedProcess watch(Parts parts, Clock clock) {
+    SupervisedProcess supervised = new SupervisedProcess(parts, clock);
+    Thread.ofVirtual().name("sandbox-watch").start(supervised::watch);
+    return supervised;
+  }
+
+  private void watch() {
+    try {
+      while (!parts.process().waitFor(nanosUntilCheck(), TimeUnit.NANOSECONDS)) {
+        look();
+      }
+      sweep();
+      end.complete(over());
+    } catch (InterruptedException | RuntimeException e) {
+      LOG.error("event=sandbox-watch-failed", e);
+      kill();
+      end.completeExceptionally(e);
+    }
+  }
+
+  /// Returns the time until the next limit check. It never exceeds a whole time limit, because the
+  /// limit may be restarted in the meantime.
+  private synchronized long nanosUntilCheck() {
+    long leftNanos =
+        Math.min(
+            TimeUnit.MILLISECONDS.toNanos(limitMillis) - runNanos(),
+            TimeUnit.MILLISECONDS.toNanos(parts.limits().timeMillis()));
+    return Math.clamp(leftNanos, TICK_NANOS, parts.cgroup().pollInterval().toNanos());
+  }
+
+  private void look() {
+    Cause exceeded = parts.cgroup().poll();
+    if (exceeded != Cause.NONE) {
+      end(exceeded);
+    } else {
+      endIfOutOfTime();
+    }
+  }
+
+  private synchronized void endIfOutOfTime() {
+    if (runNanos() >= TimeUnit.MILLISECONDS.toNanos(limitMillis)) {
+      terminate(Cause.OUT_OF_TIME);
+    }
+  }
+
+  @GuardedBy("this")
+  private long runNanos() {
+    return paused ? usedNanos : usedNanos + clock.nanoTime() - resumedNanos;
+  }
+
+  /// Kills the processes that remain after the outermost process has ended.
+  private void sweep() {
+    parts.killGroup().run();
+    long pauseNanos = FIRST_SWEEP_NANOS;
+    for (int i = 0; i < SWEEPS; i++) {
+      if (parts.cgroup().empty()) {
+        return;
+      }
+      parts.cgroup().killAll();
+      LockSupport.parkNanos(pauseNanos);
+      pauseNanos = Math.min(2 * pauseNanos, LAST_SWEEP_NANOS);
+    }
+    LOG.error("event=sandbox-processes-stay group={}", parts.cgroup().joins());
+  }
+
+  private SandboxEnd over() {
+    boolean ran = parts.ran().getAsBoolean();
+    String complaint = ran ? "" : stderr.head();
+    boolean outOfMemory = parts.cgroup().ranOutOfMemory();
+    reachedProcessLimit = parts.cgroup().reachedProcessLimit();
+    synchronized (this) {
+      cpuNanos = parts.cgroup().cpuNanos();
+      memoryPeakBytes = parts.cgroup().memoryPeakBytes();
+      throttledPeriods = parts.cgroup().throttledPeriods();
+      over = true;
+    }
+    removeGroup();
+    int status = parts.process().exitValue();
+    return ExitClassifier.end(
+        new ExitClassifier.Observation(status, ran, cause(), outOfMemory, complaint),
+        parts.limits());
+  }
+
+  private void removeGroup() {
+    for (int i = 0; i < SWEEPS; i++) {
+      if (parts.cgroup().remove()) {
+        return;
+      }
+      LockSupport.parkNanos(FIRST_SWEEP_NANOS);
+    }
+    LOG.error("event=control-group-stays group={}", parts.cgroup().joins());
+  }
+
+  private synchronized Cause cause() {
+    return cause;
+  }
+
+  @Override
+  public OutputStream stdin() {
+    return parts.process().getOutputStream();
+  }
+
+  @Override
+  public InputStream stdout() {
+    return parts.process().getInputStream();
+  }
+
+  @Override
+  public InputStream stderr() {
+    return stderr;
+  }
+
+  @Override
+  public SandboxEnd await() {
+    SandboxEnd how = await(end);
+    Optional<MillraceException> failure = parts.scratch().flatMap(folder -> folder.failure().get());
+    if (failure.isPresent()) {
+      throw failure.get();
+    }
+    return how;
+  }
+
+  /// Waits for the end of a program.
+  static <T> T await(Future<T> end) {
+    try {
+      return end.get();
+    } catch (InterruptedException e) {
+      throw Waits.interrupted("wait for a program: interrupted: wait again", e);
+    } catch (ExecutionException e) {
+      throw new MillraceException(ErrorCode.BUG, "watch over a program: " + e + ": report this", e);
+    }
+  }
+
+  @Override
+  public boolean scratchOnDisk() {
+    return parts.scratch().isPresent();
+  }
+
+  @Override
+  public boolean reachedProcessLimit() {
+    return reachedProcessLimit;
+  }
+
+  @Override
+  public void kill() {
+    end(Cause.KILLED);
+  }
+
+  @Override
+  public void terminate() {
+    terminate(Cause.KILLED);
+  }
+
+  private synchronized void terminate(Cause why) {
+    if (over || cause != Cause.NONE) {
+      return;
+    }
+    resume();
+    cause = why;
+    Termination signalled = new Termination(this::members, parts.process().pid());
+    Thread.ofVirtual().name("sandbox-grace").start(() -> killAfter(signalled));
+  }
+
+  /// Kills the program after the grace period. The period is counted in pauses, so that it ends
+  /// regardless of clock changes.
+  private void killAfter(Termination signalled) {
+    try {
+      for (long left = Termination.GRACE.toNanos();
+          left > 0 && !signalled.isComplete();
+          left -= TICK_NANOS) {
+        LockSupport.parkNanos(TICK_NANOS);
+      }
+    } finally {
+      kill();
+    }
+  }
+
+  private synchronized void end(Cause why) {
+    if (over) {
+      return;
+    }
+    if (cause == Cause.NONE) {
+      cause = why;
+    }
+    parts.cgroup().killAll();
+    // This uses the handle, because `Process` would close its streams, and the last output would be
+    // lost.
+    parts.process().toHandle().destroyForcibly();
+    parts.killGroup().run();
+    if (paused) {
+      parts.cgroup().freeze(false); // a frozen process dies only when it is thawed
+    }
+  }
+
+  @Override
+  public synchronized void pause() {
+    if (!paused && !over && cause == Cause.NONE) {
+      parts.cgroup().freeze(true);
+      usedNanos = runNanos();
+      paused = true;
+    }
+  }
+
+  @Override
+  public synchronized void resume() {
+    if (paused && !over) {
+      parts.cgroup().freeze(false);
+      paused = false;
+      resumedNanos = clock.nanoTime();
+    }
+  }
+
+  @Override
+  public boolean restartTime() {
+    return restartTime(parts.limits().timeMillis());
+  }
+
+  /// Does what [#restartTime()] does, with another limit.
+  synchronized boolean restartTime(long millis) {
+    limitMillis = millis;
+    usedNanos = 0;
+    resumedNanos = clock.nanoTime();
+    return !over && cause == Cause.NONE && parts.process().isAlive();
+  }
+
+  @Override
+  public synchronized long cpuNanos() {
+    return over ? cpuNanos : parts.cgroup().cpuNanos();
+  }
+
+  @Override
+  public synchronized long memoryBytes() {
+    return over ? 0 : parts.cgroup().memoryBytes();
+  }
+
+  @Override
+  public synchronized long memoryPeakBytes() {
+    return over ? memoryPeakBytes : parts.cgroup().memoryPeakBytes();
+  }
+
+  synchronized long throttledPeriods() {
+    return over ? throttledPeriods : parts.cgroup().throttledPeriods();
+  }
+
+  /// The program's processes as the host sees them, limited to those that are still its
+  /// descendants.
+  Set<ProcessHandle> processes() {
+    Set<ProcessHandle> all = new HashSet<>(parts.process().descendants().toList());
+    all.add(parts.process().toHandle());
+    return all;
+  }
+
+  /// Returns the `/proc` folder of the first process inside the sandbox, which must be the only
+  /// process there.
+  Path firstProcess() throws IOException {
+    return parts.cgroup().members().stream()
+        .filter(member -> member.parent() == parts.process().pid())
+        .map(member -> Path.of("/proc/" + member.id()))
+        .findFirst()
+        .orElseThrow(() -> new IOException("its first process is gone"));
+  }
+
+  /// Waits until bubblewrap has created the namespaces and mapped the user, and returns what
+  /// [#firstProcess] would. Returns nothing if the sandbox ends first.
+  Optional<Path> awaitNamespaces() {
+    for (long pause = FIRST_SWEEP_NANOS;
+        !end.isDone();
+        pause = Math.min(2 * pause, LAST_SWEEP_NANOS)) {
+      for (ProcessStat child : ProcessStat.of(ProcessTree.children(parts.process().pid()))) {
+        if (!child.read("uid_map").isEmpty()) {
+          return Optional.of(Path.of("/proc/" + child.id()));
+        }
+      }
+      LockSupport.parkNanos(pause);
+    }
+    return Optional.empty();
+  }
+
+  @Override
+  public List<String> awaitBackground(BooleanSupplier outputWaits) {
+    return new BackgroundProcesses(this, end::isDone, outputWaits).await();
+  }
+
+  /// Returns all of the program's processes, including orphans. For an unsandboxed program without
+  /// a cgroup, they can only be identified by their session.
+  synchronized List<ProcessStat> members() {
+    if (over) {
+      return List.of();
+    }
+    List<ProcessStat> members = parts.cgroup().members();
+    long leader = parts.process().pid();
+    return !members.isEmpty()
+        ? members
+        : ProcessStat.of(ProcessHandle.allProcesses().map(ProcessHandle::pid).toList()).stream()
+            .filter(process -> process.session() == leader || process.parent() == leader)
+            .toList();
+  }
+
+  @Override
+  public boolean isOutOfTime() {
+    return cause() == Cause.OUT_OF_TIME;
+  }
+
+  /// Whether the program is being killed, or has been sent SIGTERM.
+  synchronized boolean isEnding() {
+    return cause != Cause.NONE;
+  }
+
+  synchronized boolean isPaused() {
+    return paused;
+  }
+
+  /// Whether the program has hit its memory or process limit so far.
+  boolean hasReachedLimit() {
+    return parts.cgroup().ranOutOfMemory() || parts.cgroup().reachedProcessLimit();
+  }
+
+  synchronized boolean isClosed() {
+    return closed;
+  }
+
+  @Override
+  public void close() {
+    synchronized (this) {
+      if (closed) {
+        return;
+      }
+      closed = true;
+    }
+    kill();
+    end.handle((_, _) -> null).join();
+    List.<Closeable>of(stdin(), stdout(), stderr()).forEach(CleanupSteps::closeQuietly);
+    parts.cleanUp().run();
+  }
+}

@@ -1,0 +1,70 @@
+package dev.millrace.sandbox;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Starts programs without a sandbox, if the machine's owner allows this. A program runs as this
+/// process's user, with a clean environment, in a scratch folder that is removed when it ends. It
+/// has its own session, which is killed as a whole. Cgroups limit it if the machine has them.
+final class UnsandboxedStarter {
+  private final SandboxResources resources;
+  private final Path shell;
+
+  UnsandboxedStarter(SandboxResources resources, Path shell) {
+    this.resources = resources;
+    this.shell = shell;
+  }
+
+  SupervisedProcess start(SandboxRequest request) {
+    return resources.prepare((name, cgroup, cleanup) -> start(request, name, cgroup, cleanup));
+  }
+
+  private SupervisedProcess start(
+      SandboxRequest request, String name, Cgroup cgroup, CleanupSteps cleanup) throws IOException {
+    Path scratch = resources.ofAttempt(name, "");
+    cleanup.add(() -> Folders.remove(scratch));
+    Files.createDirectories(scratch.resolve("out"));
+    for (ReadOnlyFile file : request.files()) {
+      ExposedFiles.requireFileIdentity(file.host(), file.folder());
+      Path link = scratch.resolve(file.inside().substring(1));
+      Path above = link.getParent();
+      if (above != null) {
+        Files.createDirectories(above);
+      }
+      Files.createSymbolicLink(link, file.host());
+    }
+    List<String> command = new ArrayList<>();
+    Optional<Path> setsid = resources.facts().tool("setsid");
+    setsid.ifPresent(tool -> command.add(tool.toString()));
+    RealPaths paths = new RealPaths(request, scratch, scratch, cleanup);
+    command.addAll(paths.command());
+    cgroup.limit(request.limits());
+    List<String> words = StartScript.plain(shell, cgroup, command);
+    Map<String, String> environment = paths.environment();
+    resources.shown().ifPresent(shown -> PythonSite.relocate(environment, shown));
+    Process process = resources.starter().start(words, environment, scratch);
+    boolean ownSession = setsid.isPresent() && cgroup.joins().isEmpty();
+    Runnable killGroup = ownSession ? () -> killSession(process.pid()) : () -> {};
+    return resources.watch(
+        new SupervisedProcess.Parts(
+            process, cgroup, request.limits(), () -> true, killGroup, cleanup, Optional.empty()));
+  }
+
+  /// Kills the program's session when there are no cgroups. Processes that started their own
+  /// session escape this.
+  private void killSession(long leader) {
+    try {
+      List<String> kill =
+          List.of(
+              shell.toString(), "-c", "kill -s KILL -- \"-$1\" 2> /dev/null", "kill", "" + leader);
+      resources.starter().start(kill, Map.of(), Path.of("/")).waitFor();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package dev.millrace.worker.cut;
+
+import dev.millrace.program.InputKind;
+import dev.millrace.program.Segment;
+import java.util.Map;
+import java.util.Optional;
+
+/// The part of one input that a command receives.
+///
+/// @param segment a range of whole records
+/// @param headerBytes the length of the input's header, which is sent before the records
+/// @param kind empty if the input's kind wasn't detected
+/// @param lines whether the input consists of lines. If so, its last line needs a line feed before
+///   another input follows
+/// @param alone whether the portion needs its own run of the command
+/// @param needsRun whether there is anything for the command to process
+/// @param check verifies the portion's end, if that isn't certain to be a record boundary
+public record InputSlice(
+    Segment segment,
+    int headerBytes,
+    Optional<InputKind> kind,
+    boolean lines,
+    boolean alone,
+    boolean needsRun,
+    Optional<RowCheck> check) {
+  /// The mark of its header lines, when it is VCF or SAM with a header.
+  public Optional<HeaderLinePrefix> format() {
+    if (headerBytes == 0) {
+      return Optional.empty();
+    }
+    return kind.map(
+        Map.of(InputKind.VCF, HeaderLinePrefix.VCF, InputKind.SAM, HeaderLinePrefix.SAM)::get);
+  }
+
+  /// Whether the input's first records are in an earlier portion.
+  public boolean continues() {
+    return segment.offset() > headerBytes;
+  }
+
+  /// The header of its input, without any records.
+  public InputSlice onlyHeader() {
+    Segment header = new Segment(segment.input(), segment.label(), 0, headerBytes);
+    return new InputSlice(header, headerBytes, kind, lines, alone, needsRun, Optional.empty());
+  }
+
+  public InputSlice withoutHeader() {
+    return new InputSlice(segment, 0, kind, lines, alone, needsRun, check);
+  }
+
+  public boolean csv() {
+    return kind.equals(Optional.of(InputKind.CSV));
+  }
+}

@@ -1,0 +1,267 @@
+package dev.millrace.worker.executable;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import dev.millrace.base.ByteUnits;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Makes an unpacked environment work in its current folder, by replacing the *prefixes* (the paths
+/// at which it was created) in its links and files. See decision 240.
+///
+/// A text file is rewritten. Offsets in a binary file must not change, so a string there is only
+/// replaced if conda has reserved space for it. Packages are built with a prefix of 255 bytes, and
+/// conda pads a shorter prefix with NUL bytes. Moving from `/a/b` to `/var/x` looks like this:
+///
+/// ```
+/// /a/b/share/zoneinfo␀␀␀␀…␀next string
+/// /var/x/share/zoneinfo␀␀…␀next string
+/// ```
+///
+/// No program may have write access to the folder during relocation. Links are never followed. Not
+/// thread-safe.
+final class EnvironmentRelocator {
+  /// Leaves space for the interpreter's name in a `#!` line, which Linux cuts off at 255 bytes.
+  static final int MAX_PATH_BYTES = 200;
+
+  static final int WINDOW_BYTES = (int) ByteUnits.MIB;
+
+  /// The largest text file that is rewritten, both before and after the replacement.
+  static final int MAX_TEXT_BYTES = (int) (16 * ByteUnits.MIB);
+
+  private static final int PLACEHOLDER_BYTES = 255;
+
+  /// The longest string of a binary file that is replaced, including its padding.
+  private static final int MAX_STRING_BYTES = (int) (256 * ByteUnits.KIB);
+
+  /// How many bytes before a prefix [#BEFORE] may need to examine.
+  private static final int CONTEXT_BYTES = 32;
+
+  /// The characters allowed in the new path, which is inserted into scripts without quotes.
+  private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}_/.@+-]+");
+
+  /// A prefix starts a path, or follows an option as in `-L/opt/env/lib`.
+  private static final String BEFORE =
+      "(?:(?<![\\w.})~\\x80-\\xff-])|(?<=[:+]-)|(?<=(?:^|[^\\w/.-])-[A-Za-z]{1,10}))";
+
+  private static final String AFTER = "(?![\\w\\x80-\\xff-]|\\.\\w)";
+
+  /// Libraries contain short paths such as `/data` or `/env` for reasons of their own, so outside
+  /// `bin` such a prefix counts only if one of an environment's folders follows it.
+  private static final String OWN_FOLDER = "(?=/(?:bin|etc|include|lib|libexec|share|ssl)\\b)";
+
+  private final Path root;
+  private final List<Path> prefixes;
+  private final Runnable checkCancelled;
+
+  /// All texts here hold one byte in each character, because files can have any encoding.
+  private final List<String> oldPaths;
+
+  private final String newPath;
+  private final Pattern inScripts;
+  private final Pattern inLibraries;
+  private final Set<Object> rewritten = new HashSet<>();
+  private @Nullable Path unchanged;
+
+  EnvironmentRelocator(Path root, List<Path> prefixes, Runnable checkCancelled) {
+    this.root = root;
+    this.prefixes = List.copyOf(prefixes);
+    this.checkCancelled = checkCancelled;
+    this.oldPaths =
+        prefixes.stream()
+            .map(EnvironmentRelocator::bytesOf)
+            .sorted(Comparator.comparingInt(String::length).reversed())
+            .toList();
+    this.newPath = bytesOf(root);
+    this.inScripts = pattern("");
+    this.inLibraries = pattern(OWN_FOLDER);
+  }
+
+  /// Whether an environment can work in this folder.
+  static boolean isPossibleIn(Path folder) {
+    return PLAIN.matcher(folder.toString()).matches() && bytesOf(folder).length() <= MAX_PATH_BYTES;
+  }
+
+  private static String bytesOf(Path path) {
+    return new String(path.toString().getBytes(UTF_8), ISO_8859_1);
+  }
+
+  private Pattern pattern(String afterShortPath) {
+    return Pattern.compile(
+        oldPaths.stream()
+            .map(path -> Pattern.quote(path) + (path.lastIndexOf('/') == 0 ? afterShortPath : ""))
+            .collect(Collectors.joining("|", "(?=/)" + BEFORE + "(?:", ")" + AFTER)));
+  }
+
+  /// Relocates the environment. Returns one of the files that still refer to a prefix, if there are
+  /// any.
+  Optional<Path> run() throws IOException {
+    if (prefixes.isEmpty()) {
+      return Optional.empty();
+    }
+    try (Stream<Path> all = Files.walk(root)) {
+      for (Iterator<Path> paths = all.iterator(); paths.hasNext(); ) {
+        Path path = paths.next();
+        var found = Files.readAttributes(path, BasicFileAttributes.class, NOFOLLOW_LINKS);
+        if (found.isSymbolicLink()) {
+          retarget(path);
+        } else if (found.isRegularFile()
+            && !isIrrelevant(root.relativize(path).toString())
+            && !rewritten.contains(found.fileKey()) // through another hard link
+            && relocate(path, found.size())) {
+          rewritten.add(found.fileKey());
+        }
+      }
+    }
+    return Optional.ofNullable(unchanged).map(root::relativize);
+  }
+
+  /// Python corrects the path in a compiled module as it loads it, and ignores the module if its
+  /// source has changed. Nothing reads conda's records during a run.
+  private static boolean isIrrelevant(String name) {
+    return name.endsWith(".pyc") || name.startsWith("conda-meta/");
+  }
+
+  private void retarget(Path link) throws IOException {
+    Path target = Files.readSymbolicLink(link);
+    Optional<Path> prefix = prefixes.stream().filter(target::startsWith).findFirst();
+    if (prefix.isPresent() && !target.startsWith(root)) {
+      Files.delete(link);
+      Files.createSymbolicLink(link, root.resolve(prefix.get().relativize(target)));
+    }
+  }
+
+  /// Returns whether the file contained a prefix.
+  private boolean relocate(Path file, long sizeBytes) throws IOException {
+    Pattern prefix = file.startsWith(root.resolve("bin")) ? inScripts : inLibraries;
+    boolean found = false;
+    long nextString = 0;
+    try (FileChannel in = FileChannel.open(file, READ, NOFOLLOW_LINKS)) {
+      for (long start = 0; start < sizeBytes; start += WINDOW_BYTES) {
+        checkCancelled.run();
+        long from = Math.max(0, start - CONTEXT_BYTES);
+        String window = read(in, from, start - from + WINDOW_BYTES + MAX_STRING_BYTES);
+        if (oldPaths.stream().noneMatch(window::contains)) {
+          continue;
+        }
+        if (!found && sizeBytes <= MAX_TEXT_BYTES && window.indexOf('\0') < 0) {
+          String text = read(in, 0, sizeBytes);
+          if (text.indexOf('\0') < 0) {
+            replaceText(file, text, prefix.matcher(text));
+            return true;
+          }
+        }
+        found = true;
+        Matcher next = prefix.matcher(window);
+        int at = (int) (Math.max(start, nextString) - from);
+        while (find(next, window, at) && from + next.start() < start + WINDOW_BYTES) {
+          at = replaceString(file, from, window, next);
+          nextString = from + at;
+        }
+      }
+    }
+    return found;
+  }
+
+  /// Checks the new size first, because a text of short prefixes could outgrow the worker's heap.
+  private void replaceText(Path file, String text, Matcher prefix) throws IOException {
+    long growthBytes =
+        prefix.results().mapToLong(match -> newPath.length() - match.group().length()).sum();
+    if (text.length() + growthBytes > MAX_TEXT_BYTES) {
+      unchanged = file;
+      return;
+    }
+    String replaced = prefix.replaceAll(Matcher.quoteReplacement(newPath));
+    if (!replaced.equals(text)) {
+      write(file, 0, replaced, replaced.length());
+    }
+  }
+
+  /// Works like [Matcher#find(int)], but is many times faster in a large library.
+  private boolean find(Matcher prefix, String window, int from) {
+    prefix.useTransparentBounds(true).useAnchoringBounds(false);
+    for (int at = window.indexOf('/', from); at >= 0; at = window.indexOf('/', at + 1)) {
+      for (String path : oldPaths) {
+        if (window.startsWith(path, at) && prefix.region(at, window.length()).lookingAt()) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /// Replaces the prefixes from `first` to the end of its string, and returns the index of that
+  /// end.
+  ///
+  /// @param offset the position of `window` in the file
+  private int replaceString(Path file, long offset, String window, Matcher first)
+      throws IOException {
+    int start = first.start();
+    int firstEnd = first.end();
+    int terminator = window.indexOf('\0', start);
+    int end = terminator < 0 ? window.length() : terminator;
+    var replaced = new StringBuilder();
+    int copied = start;
+    long paddingBytes = 0;
+    first.region(start, end);
+    for (; end + paddingBytes < window.length() && first.find(); copied = first.end()) {
+      replaced.append(window, copied, first.start()).append(newPath);
+      paddingBytes += Math.max(1, PLACEHOLDER_BYTES - first.group().length());
+    }
+    replaced.append(window, copied, end);
+    if (end + paddingBytes < window.length()
+        && window.substring(end, (int) (end + paddingBytes + 1)).chars().allMatch(it -> it == 0)) {
+      replaced.repeat('\0', Math.max(0, end - start - replaced.length()));
+      write(file, offset + start, replaced.toString(), Long.MAX_VALUE);
+    } else if (!window.startsWith("/include", firstEnd)) { // Headers matter only to debuggers.
+      unchanged = file;
+    }
+    return end;
+  }
+
+  private static String read(FileChannel in, long position, long maxBytes) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(maxBytes, in.size() - position));
+    while (bytes.hasRemaining()) {
+      if (in.read(bytes, position + bytes.position()) < 0) {
+        break;
+      }
+    }
+    return new String(bytes.array(), 0, bytes.position(), ISO_8859_1);
+  }
+
+  /// Changes the file in place, so that it keeps its owner and mode.
+  private static void write(Path file, long position, String text, long maxSizeBytes)
+      throws IOException {
+    Set<PosixFilePermission> mode = new HashSet<>(Files.getPosixFilePermissions(file));
+    if (mode.add(PosixFilePermission.OWNER_WRITE)) {
+      Files.setPosixFilePermissions(file, mode);
+    }
+    try (FileChannel out = FileChannel.open(file, WRITE, NOFOLLOW_LINKS)) {
+      ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(ISO_8859_1));
+      while (bytes.hasRemaining()) {
+        out.write(bytes, position + bytes.position());
+      }
+      out.truncate(maxSizeBytes);
+    }
+  }
+}

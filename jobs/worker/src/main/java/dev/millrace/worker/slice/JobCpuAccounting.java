@@ -1,0 +1,229 @@
+package dev.millrace.worker.slice;
+
+import dev.millrace.base.Check;
+import dev.millrace.model.JobId;
+import dev.millrace.model.Priority;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/// Tracks the time that jobs and levels have received, and decides which job runs next. It uses
+/// start-time fair queueing (Goyal, Vin and Cheng, 1996) twice: among the levels, and among the
+/// jobs in each level.
+///
+/// Each level has a *pace*: its charged time, weighted so that all levels advance equally fast when
+/// each gets its target share. Within a level, each job has a *served* time. Both count only time
+/// during which some pipeline was waiting, so using an uncontended slot costs nothing.
+///
+/// The *virtual* pace is that of the level that most recently got a slot, and each level likewise
+/// has a virtual served time. When a job starts waiting or changes level, it and its level are
+/// raised to these virtual values. They get their share from then on, but no credit for the past,
+/// when they wanted less. Otherwise a level that was idle, or had too few pipelines to use its
+/// share, would return with a far lower pace and starve the others until it caught up. Only level 0
+/// may keep some credit, one small quantum per slot, so that a small job starts immediately in as
+/// many slots as it can use.
+///
+/// Not thread-safe. Times are nanoseconds of one monotonic clock.
+final class JobCpuAccounting {
+  /// How many of the most recent jobs with no pipeline on this worker have their usage remembered.
+  static final int IDLE_JOBS = 10_000;
+
+  /// The most CPU time that one report can charge beyond the time for which the slot was held.
+  static final long MAX_BESIDE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private final Map<JobId, JobCpuUsage> present = new LinkedHashMap<>();
+  private final Map<JobId, JobCpuUsage> idle =
+      new LinkedHashMap<>() {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<JobId, JobCpuUsage> eldest) {
+          return size() > IDLE_JOBS;
+        }
+      };
+  private final int slots;
+  private final long[] paceNanos = new long[QueueLevels.COUNT];
+  private final long[] virtualServedNanos = new long[QueueLevels.COUNT];
+  private long virtualPaceNanos;
+  private long settledNanos;
+  private long opened;
+
+  /// The scheduling order. The level that is furthest behind its target comes first, and the lower
+  /// level wins a tie. Within a level, the job that has been served least comes first.
+  final Comparator<JobCpuUsage> order =
+      Comparator.<JobCpuUsage>comparingLong(usage -> paceNanos(usage.level))
+          .thenComparingInt(usage -> usage.level)
+          .thenComparingLong(usage -> usage.servedNanos)
+          .thenComparingLong(usage -> usage.turn)
+          .thenComparingLong(usage -> usage.number);
+
+  JobCpuAccounting(int slots, long now) {
+    this.slots = slots;
+    this.settledNanos = now;
+  }
+
+  private long paceNanos(int level) {
+    return paceNanos[level];
+  }
+
+  /// The time up to which all accounts are up to date.
+  long settledNanos() {
+    return settledNanos;
+  }
+
+  /// Returns a job's account for a new pipeline. The job's earlier usage is preserved.
+  JobCpuUsage open(JobId job, Priority priority) {
+    JobCpuUsage usage = present.get(job);
+    if (usage == null) {
+      usage = idle.remove(job);
+      if (usage == null) {
+        usage = new JobCpuUsage(job, ++opened, priority);
+      }
+      present.put(job, usage);
+    }
+    if (usage.priority != priority) {
+      usage.priority = priority;
+      relevel(usage);
+    }
+    usage.pipelines++;
+    return usage;
+  }
+
+  /// A pipeline of the job has ended.
+  void close(JobCpuUsage usage) {
+    usage.pipelines--;
+    if (usage.pipelines == 0) {
+      Check.that(
+          usage.waiting + usage.running == 0 && usage.unreportedNanos == 0,
+          "job %s: %d ns unreported at its end",
+          usage.job,
+          usage.unreportedNanos);
+      present.remove(usage.job);
+      idle.put(usage.job, usage);
+    }
+  }
+
+  /// Called when a pipeline of the job starts waiting, before it is counted as waiting.
+  void want(JobCpuUsage usage) {
+    if (usage.waiting == 0) {
+      lift(usage);
+    }
+  }
+
+  private void lift(JobCpuUsage usage) {
+    int level = usage.level;
+    paceNanos[level] = Math.max(paceNanos[level], virtualPaceNanos - savedNanos(level));
+    usage.servedNanos = Math.max(usage.servedNanos, virtualServedNanos[level]);
+  }
+
+  private long savedNanos(int level) {
+    return level == 0 ? QueueLevels.SMALL_QUANTUM_NANOS * slots : 0;
+  }
+
+  /// Advances the virtual times when a pipeline of the job starts a quantum. No waiting pipeline
+  /// ranks ahead of it.
+  void dispatched(JobCpuUsage usage) {
+    int level = usage.level;
+    virtualPaceNanos = Math.max(virtualPaceNanos, paceNanos[level]);
+    virtualServedNanos[level] = Math.max(virtualServedNanos[level], usage.servedNanos);
+  }
+
+  /// Charges all running jobs up to `now`, assuming that nothing has changed since the previous
+  /// call.
+  ///
+  /// @param contended whether a pipeline was waiting during that time
+  void chargeRunningJobs(long now, boolean contended) {
+    long passed = now - settledNanos;
+    Check.that(passed >= 0, "time went back by %d ns", -passed);
+    settledNanos = now;
+    if (passed > 0) {
+      for (JobCpuUsage usage : present.values()) {
+        if (usage.running > 0) {
+          hold(usage, passed * usage.running, contended);
+        }
+      }
+    }
+  }
+
+  /// Charges a job for slot time, dividing it among the levels that the job passes through.
+  /// Otherwise a long slice that began at level 0 would count against all small jobs.
+  private void hold(JobCpuUsage usage, long nanos, boolean contended) {
+    for (long left = nanos; left > 0; ) {
+      long part = Math.min(left, QueueLevels.roomNanos(usage.priority, usage.chargedNanos()));
+      usage.unreportedNanos += part;
+      if (contended) {
+        serve(usage, part);
+      }
+      relevel(usage);
+      left -= part;
+    }
+  }
+
+  private void serve(JobCpuUsage usage, long nanos) {
+    long charged = QueueLevels.charge(usage.priority, nanos);
+    usage.servedNanos += charged;
+    paceNanos[usage.level] += QueueLevels.pace(usage.level, charged);
+  }
+
+  /// Replaces the provisional slot time with the reported CPU time. Any excess of CPU time is
+  /// charged as if a slot had been held for it, up to 30 s.
+  ///
+  /// @param contended whether a pipeline is waiting
+  void report(JobCpuUsage usage, long heldNanos, long cpuNanos, boolean contended) {
+    long beside = Math.clamp(cpuNanos - heldNanos, 0, MAX_BESIDE_NANOS);
+    hold(usage, beside, contended);
+    usage.unreportedNanos -= heldNanos + beside;
+    usage.usedNanos += cpuNanos;
+    relevel(usage);
+  }
+
+  private void relevel(JobCpuUsage usage) {
+    int level = QueueLevels.of(usage.chargedNanos());
+    if (level != usage.level) {
+      usage.level = level;
+      usage.servedNanos = 0;
+      lift(usage);
+    }
+  }
+
+  /// Checks the invariants of one account.
+  ///
+  /// @param heldNanos the slot time that the job's pipelines have held but not reported
+  void verify(JobCpuUsage usage, long heldNanos) {
+    JobId job = usage.job;
+    Check.that(present.get(job) == usage, "job %s: not known", job);
+    Check.that(!idle.containsKey(job), "job %s: idle with pipelines", job);
+    Check.that(
+        usage.unreportedNanos == heldNanos,
+        "job %s: %d ns unreported, %d held",
+        job,
+        usage.unreportedNanos,
+        heldNanos);
+    Check.that(
+        usage.level == QueueLevels.of(usage.chargedNanos()),
+        "job %s: level %d at %d ns",
+        job,
+        usage.level,
+        usage.chargedNanos());
+    if (usage.waiting > 0) {
+      Check.that(
+          usage.servedNanos >= virtualServedNanos[usage.level],
+          "job %s: waits at %d ns, and one was let in at %d",
+          job,
+          usage.servedNanos,
+          virtualServedNanos[usage.level]);
+      Check.that(
+          paceNanos[usage.level] >= virtualPaceNanos - savedNanos(usage.level),
+          "level %d: waits at %d, and one was let in at %d",
+          usage.level,
+          paceNanos[usage.level],
+          virtualPaceNanos);
+    }
+  }
+
+  /// Checks that `usages` are exactly those with pipelines.
+  void verify(Set<JobCpuUsage> usages) {
+    Check.that(Set.copyOf(present.values()).equals(usages), "%d jobs present", present.size());
+    Check.that(idle.size() <= IDLE_JOBS, "%d idle jobs", idle.size());
+  }
+}

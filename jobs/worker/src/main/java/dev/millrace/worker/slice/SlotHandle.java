@@ -1,0 +1,213 @@
+package dev.millrace.worker.slice;
+
+import dev.millrace.base.Check;
+import dev.millrace.model.JobId;
+import dev.millrace.model.Priority;
+import dev.millrace.program.ExternalWork;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/// A task attempt's handle on the time-slicing gate, through which it acquires and yields its slot.
+/// It belongs to the thread that calls `enter`, which must be a platform thread. Other threads may
+/// call only [#abandon] and [#evict].
+///
+/// ```
+/// enter … yieldIfDue … outside(…) … yieldIfDue … leave
+/// ```
+public final class SlotHandle {
+  private static final long MIN_PARK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /// The longest time that a thread parks, because a task samples its resource usage this often.
+  private static final long MAX_PARK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  final JobId job;
+  final Priority priority;
+
+  /// This condition is signalled when the pipeline gets a slot, or is abandoned.
+  final Condition changed;
+
+  /// This flag is set under the gate's lock, together with a signal to the thread that may be
+  /// waiting.
+  volatile boolean abandoned;
+
+  /// The entry in the queue, from [#enter] to the end. This field and the following ones belong to
+  /// the pipeline's thread.
+  SliceQueue.@Nullable Entry entry;
+
+  /// Written by the gate.
+  volatile int slot;
+
+  private final SliceGate gate;
+  private volatile @Nullable Thread parked;
+  private @Nullable Thread owner;
+  private @Nullable ExternalWork externalWork;
+  private OptionalLong threadCpuNanos = OptionalLong.empty();
+  private long companionCpuNanos;
+  private long dismissedCpuNanos;
+  private long waitedNanos;
+  private long chargedCpuNanos;
+
+  SlotHandle(SliceGate gate, JobId job, Priority priority, Condition changed) {
+    this.gate = gate;
+    this.job = job;
+    this.priority = priority;
+    this.changed = changed;
+  }
+
+  /// Waits until the pipeline has a slot, or was abandoned.
+  public void enter() {
+    owner = Thread.currentThread();
+    threadCpuNanos = gate.cpu().ofThisThread();
+    waitedNanos += gate.enter(this);
+  }
+
+  /// Yields the slot if another pipeline should have it, and waits until this pipeline gets a slot
+  /// again or is abandoned. Call this at least every 100 ms. It costs about a nanosecond if no
+  /// other pipeline is waiting, and about 30 otherwise. It does nothing on threads other than the
+  /// pipeline's own.
+  public void yieldIfDue() {
+    if (!gate.contended() || !Thread.currentThread().equals(owner)) {
+      return;
+    }
+    SliceQueue.Entry current = entry;
+    if (current != null
+        && gate.now() - current.lookNanos() >= 0
+        && gate.asksToGiveWay(this, takeCpuNanos())) {
+      giveWay();
+    }
+  }
+
+  /// Parks the thread until it should call [#yieldIfDue], or until the pipeline is abandoned. It
+  /// may return earlier.
+  public void park() {
+    parked = Thread.currentThread();
+    SliceQueue.Entry current = entry;
+    long nanos =
+        gate.contended() && current != null ? current.lookNanos() - gate.now() : MAX_PARK_NANOS;
+    if (!abandoned) {
+      LockSupport.parkNanos(Math.clamp(nanos, MIN_PARK_NANOS, MAX_PARK_NANOS));
+    }
+    parked = null;
+  }
+
+  void unpark() {
+    LockSupport.unpark(parked);
+  }
+
+  private void giveWay() {
+    ExternalWork other = externalWork;
+    if (other == null) {
+      waitedNanos += gate.giveWay(this);
+      return;
+    }
+    other.suspend();
+    try {
+      waitedNanos += gate.giveWay(this);
+    } finally {
+      other.resume();
+    }
+  }
+
+  /// Runs an action that blocks for a long time without using the CPU, and meanwhile yields the
+  /// slot if another pipeline wants it. A pipeline with external work keeps its slot.
+  public void outside(Runnable action) {
+    if (!gate.contended()
+        || !Thread.currentThread().equals(owner)
+        || externalWork != null
+        || !gate.goOutside(this, takeCpuNanos())) {
+      action.run();
+      return;
+    }
+    try {
+      action.run();
+    } finally {
+      waitedNanos += gate.comeBack(this);
+    }
+  }
+
+  /// Releases the slot permanently. Does nothing if the pipeline has none.
+  public void leave() {
+    if (owner != null) {
+      gate.leave(this, takeCpuNanos());
+      owner = null;
+    }
+  }
+
+  /// Stops the pipeline from waiting for slots. Its thread continues without one, and then leaves.
+  public void abandon() {
+    gate.abandon(this);
+  }
+
+  /// Takes the slot away from a thread that doesn't return. All its time in the slot is charged.
+  public void evict() {
+    gate.leave(this, OptionalLong.empty());
+  }
+
+  /// Attaches external work, such as a child process, to this pipeline. Only one can be attached at
+  /// a time.
+  public void attachExternalWork(ExternalWork other) {
+    Check.that(externalWork == null, "a second companion");
+    companionCpuNanos = other.cpuNanos();
+    externalWork = other;
+  }
+
+  /// Detaches the external work, keeping the CPU time that it used.
+  public void dismissCompanion() {
+    dismissedCpuNanos += takeCompanionNanos();
+    externalWork = null;
+  }
+
+  /// Whether the current thread has entered this pipeline, and has not left it.
+  public boolean isCurrentThread() {
+    return Thread.currentThread().equals(owner);
+  }
+
+  /// The total CPU time of its thread and its external work.
+  public long cpuNanos() {
+    if (!isCurrentThread()) {
+      return chargedCpuNanos;
+    }
+    dismissedCpuNanos += takeCompanionNanos();
+    return chargedCpuNanos
+        + dismissedCpuNanos
+        + gate.cpu().ofThisThread().orElse(0)
+        - threadCpuNanos.orElse(0);
+  }
+
+  /// How long the pipeline has waited for slots in all.
+  public long waitedNanos() {
+    return waitedNanos;
+  }
+
+  /// The pipeline's current or most recent slot, numbered from 1, or 0 before it has had one. Any
+  /// thread may call this.
+  public int slot() {
+    return slot;
+  }
+
+  /// Returns the CPU time used by the thread and its external work since the previous call, or
+  /// empty if that is unknown.
+  private OptionalLong takeCpuNanos() {
+    OptionalLong before = threadCpuNanos;
+    threadCpuNanos = gate.cpu().ofThisThread();
+    long beside = takeCompanionNanos() + dismissedCpuNanos;
+    dismissedCpuNanos = 0;
+    chargedCpuNanos += threadCpuNanos.orElse(0) - before.orElse(0) + beside;
+    return before.isPresent() && threadCpuNanos.isPresent()
+        ? OptionalLong.of(threadCpuNanos.getAsLong() - before.getAsLong() + beside)
+        : OptionalLong.empty();
+  }
+
+  private long takeCompanionNanos() {
+    ExternalWork other = externalWork;
+    if (other == null) {
+      return 0;
+    }
+    long before = companionCpuNanos;
+    companionCpuNanos = Math.max(before, other.cpuNanos());
+    return companionCpuNanos - before;
+  }
+}

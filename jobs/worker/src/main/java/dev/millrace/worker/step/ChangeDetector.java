@@ -1,0 +1,171 @@
+package dev.millrace.worker.step;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Step;
+import dev.millrace.model.catalog.CatalogCommand.PublishFiles;
+import dev.millrace.model.task.StepReport.Copied;
+import dev.millrace.mount.Entry;
+import dev.millrace.worker.scratch.TreeEntry;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Finds what a command changed, by comparing its writable binds with the snapshot. Only the final
+/// state counts, so a temporary file that was removed again is no change. Named pipes and sockets
+/// can't be stored, and are left out. Not thread-safe.
+///
+/// The store has no real folders. A folder exists while there is a key below it, so it needs a
+/// marker only if it is empty or has an unusual mode. For example, after `mv a/x y`, the changes
+/// are a copy of `a/x` to `y`, the removal of `a/x`, and the new marker `a/` if `a` is now empty.
+final class ChangeDetector {
+  /// A file, link or folder marker whose bytes must be stored.
+  record NewFile(ObjectKey key, TreeEntry content, FileAttributes attributes) {}
+
+  private final List<NewFile> newFiles = new ArrayList<>();
+  private final List<Copied> copied = new ArrayList<>();
+  private final Set<ObjectKey> removed = new LinkedHashSet<>();
+  private final Set<ObjectKey> stored = new HashSet<>();
+  private final Set<String> mountPoints;
+
+  /// @param mountPoints the paths of all binds and temporary folders. Each hides whatever the
+  ///   enclosing bind has at that path
+  ChangeDetector(Set<String> mountPoints) {
+    this.mountPoints = mountPoints;
+  }
+
+  List<NewFile> newFiles() {
+    return newFiles;
+  }
+
+  List<Copied> copied() {
+    return copied;
+  }
+
+  /// Returns the removed keys. A key that is visible through two binds is kept if it was changed in
+  /// one and removed in the other.
+  List<ObjectKey> removed() {
+    return removed.stream().filter(key -> !stored.contains(key)).toList();
+  }
+
+  /// Adds the changes to one writable bind.
+  ///
+  /// @throws MillraceException INVALID_KEY, TOO_LARGE, BAD_INPUT
+  void add(Step.Bind bind, TreeEntry before, TreeEntry after) {
+    if (bind.isFolder()) {
+      compareFolder(bind.path(), bind.key(), (Snapshot.Folder) before, after, true);
+    } else {
+      var _ = compare(bind.path(), bind.key(), before, after);
+    }
+  }
+
+  /// Returns whether anything is stored under this name afterwards.
+  private boolean compare(
+      String path, String key, @Nullable TreeEntry before, @Nullable TreeEntry after) {
+    Entry.Kind kind = after == null ? null : after.kind();
+    boolean isFile = kind == Entry.Kind.FILE || kind == Entry.Kind.LINK;
+    if (before instanceof Snapshot.Folder folder && kind != Entry.Kind.FOLDER) {
+      removeFolder(key + "/", folder);
+    } else if (before instanceof Snapshot.PinnedFile && !isFile) {
+      removed.add(new ObjectKey(key));
+    }
+    if (after != null && isFile) {
+      compareFile(new ObjectKey(key), before, after);
+    } else if (after != null && kind == Entry.Kind.FOLDER) {
+      Snapshot.Folder folder = before instanceof Snapshot.Folder old ? old : null;
+      compareFolder(path, key + "/", folder, after, false);
+    }
+    return isFile || kind == Entry.Kind.FOLDER;
+  }
+
+  private void removeFolder(String prefix, Snapshot.Folder folder) {
+    if (folder.hasMarker()) {
+      removed.add(new ObjectKey(prefix));
+    }
+    folder.children().forEach((name, child) -> compare("", prefix + name, child, null));
+  }
+
+  private void compareFile(ObjectKey key, @Nullable TreeEntry before, TreeEntry after) {
+    FileAttributes attributes = attributes(after.entry());
+    if (after.source().orElse(null) instanceof Snapshot.PinnedFile source) {
+      if (!source.equals(before) || !attributes.equals(attributes(source.entry()))) {
+        claim(key);
+        copied.add(new Copied(key, source.version(), attributes));
+      }
+    } else {
+      claim(key);
+      newFiles.add(new NewFile(key, after, attributes));
+    }
+  }
+
+  /// @param bound whether this is the bound folder itself, which may not have existed before
+  private void compareFolder(
+      String path,
+      String prefix,
+      Snapshot.@Nullable Folder before,
+      TreeEntry after,
+      boolean bound) {
+    if (before != null && after.source().equals(Optional.of(before))) {
+      return;
+    }
+    if (!prefix.isEmpty()) {
+      var _ = new ObjectKey(prefix); // This limits the depth of the recursion.
+    }
+    Map<String, ? extends TreeEntry> old = before == null ? Map.of() : before.children();
+    Entry entry = after.entry();
+    Map<String, ? extends TreeEntry> now = after.children();
+    Set<String> names = new TreeSet<>(old.keySet());
+    names.addAll(now.keySet());
+    boolean occupied = false;
+    for (String name : names) {
+      occupied |=
+          mountPoints.contains(path + "/" + name)
+              ? old.containsKey(name)
+              : compare(path + "/" + name, prefix + name, old.get(name), now.get(name));
+    }
+    int oldMode = before == null ? Snapshot.FOLDER_MODE : before.entry().mode();
+    boolean needsMarker = (entry.mode() & FileAttributes.MODE_BITS) != oldMode;
+    if (!occupied && before != null && before.hasMarker()) {
+      needsMarker |= !entry.modified().equals(before.entry().modified());
+    } else if (!occupied) {
+      needsMarker |= !bound || !old.isEmpty();
+    }
+    if (needsMarker && !prefix.isEmpty() && !stored.contains(new ObjectKey(prefix))) {
+      claim(new ObjectKey(prefix));
+      newFiles.add(new NewFile(new ObjectKey(prefix), after, attributes(entry)));
+    }
+  }
+
+  private void claim(ObjectKey key) {
+    if (!stored.add(key)) {
+      throw new MillraceException(
+          ErrorCode.BAD_INPUT,
+          "file '%s': the step changed it through two different binds: bind it only once"
+              .formatted(Text.printable(key.value())));
+    }
+    if (stored.size() > PublishFiles.FILES) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE,
+          "step: it wrote or renamed more than %s files, which is the limit for one job: write fewer, or pack them into an archive"
+              .formatted(PublishFiles.FILES));
+    }
+  }
+
+  private static FileAttributes attributes(Entry entry) {
+    boolean link = entry.kind() == Entry.Kind.LINK;
+    return new FileAttributes(
+        link ? FileAttributes.Kind.LINK : FileAttributes.Kind.FILE,
+        Optional.of(entry.modified()),
+        link ? Optional.empty() : Optional.of(entry.mode() & FileAttributes.MODE_BITS),
+        false);
+  }
+}

@@ -1,0 +1,102 @@
+package dev.millrace.worker.view;
+
+import dev.millrace.program.TaskContext;
+import dev.millrace.sandbox.Folders;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// Exposes a [View] as a local folder: in the FUSE mount if possible, and otherwise as a copy.
+/// Thread-safe.
+final class MountedView implements AutoCloseable {
+  private static final long LOOK_MILLIS = 50;
+
+  private final View view;
+  private final String name;
+  private final ViewMount mount;
+  private final Path copy;
+  private final ReentrantLock copying = new ReentrantLock();
+  private volatile boolean copied;
+
+  /// @param copies the parent folder for the copy, if one is needed
+  MountedView(View view, String name, ViewMount mount, Path copies) {
+    this.view = view;
+    this.name = name;
+    this.mount = mount;
+    this.copy = copies.resolve(name);
+  }
+
+  View view() {
+    return view;
+  }
+
+  /// The folder in the mount. Absent when FUSE does not work.
+  Optional<Path> mounted() {
+    return copied ? Optional.empty() : mount.add(name, view);
+  }
+
+  /// Returns the view's folder. If a copy is needed, the first caller creates it and the others
+  /// wait.
+  Path folder(TaskContext context) {
+    Optional<Path> mounted = mounted();
+    if (mounted.isPresent()) {
+      return mounted.get();
+    }
+    lock(context);
+    try {
+      if (!copied) {
+        ViewCopy.make(view, copy, context);
+        copied = true;
+      }
+      return copy;
+    } finally {
+      copying.unlock();
+    }
+  }
+
+  /// Acquires the copying lock. A waiting task must keep yielding its slot, because the copying
+  /// task may need it.
+  private void lock(TaskContext context) {
+    try {
+      while (!copying.tryLock(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+        context.check();
+      }
+    } catch (InterruptedException e) {
+      throw new IllegalStateException("bug: a task was interrupted", e);
+    }
+  }
+
+  /// Removes the files of a view that has no subfolders, but keeps the folder for [#next].
+  ///
+  /// @return false if the folder can't be reused
+  boolean empty() {
+    boolean mounted = mount.hide(name);
+    view.close();
+    if (!copied) {
+      return mounted;
+    }
+    try {
+      for (String path : view.paths()) {
+        Files.delete(copy.resolve(path));
+      }
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /// Places another view in this folder, which must have been emptied.
+  MountedView next(View other) {
+    return new MountedView(other, name, mount, copy.resolveSibling(""));
+  }
+
+  @Override
+  public void close() {
+    mount.hide(name);
+    view.close();
+    Folders.remove(copy);
+  }
+}

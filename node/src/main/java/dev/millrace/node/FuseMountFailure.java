@@ -1,0 +1,42 @@
+package dev.millrace.node;
+
+import dev.millrace.base.Text;
+import dev.millrace.home.Home;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The reason why the worker's last FUSE mount failed. It is kept in the home, because without a
+/// running node, a job and `health` are separate processes.
+record FuseMountFailure(Home home) {
+  private static final Logger LOG = LoggerFactory.getLogger(FuseMountFailure.class);
+  private static final int MAX_CHARS = 500;
+
+  /// Records the outcome of a mount: the reason for its failure, or empty for success.
+  void save(Optional<String> reason) {
+    try {
+      if (reason.isPresent()) {
+        Files.writeString(file(), Text.printable(reason.get(), MAX_CHARS));
+      } else {
+        Files.deleteIfExists(file());
+      }
+    } catch (IOException e) {
+      LOG.warn("event=fuse-state-unsaved reason=\"{}\"", e.getMessage());
+    }
+  }
+
+  Optional<String> read() {
+    try {
+      return Optional.of(Files.readString(file()));
+    } catch (IOException _) {
+      return Optional.empty();
+    }
+  }
+
+  private Path file() {
+    return home.folder().resolve("fuse-refused");
+  }
+}

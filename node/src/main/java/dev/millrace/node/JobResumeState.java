@@ -1,0 +1,120 @@
+package dev.millrace.node;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.JobId;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The state of a home's plug-ins and unfinished jobs that is kept between starts, so that
+/// [UnfinishedJobs] can detect replaced plug-ins and crash loops. Pure and immutable. The text
+/// format is:
+///
+/// ```
+/// plugin NAME VERSION      the jar that provided an instruction
+/// resumed JOB TASKS ENDS   a job that was resumed at startup, with TASKS recorded tasks, and ENDS
+///                          crashes of the node since the last task was recorded
+/// resting JOB TASKS ENDS   the same, after a clean shutdown
+/// ```
+///
+/// Older versions wrote `resumed JOB TASKS` without ENDS for a job that had survived one crash.
+/// Other lines are ignored. If a line is lost, its job is merely treated as unknown.
+record JobResumeState(Map<String, String> jars, Map<JobId, Entry> jobs) {
+  static final JobResumeState EMPTY = new JobResumeState(Map.of(), Map.of());
+
+  private static final String RESUMED = "resumed";
+  private static final String RESTING = "resting";
+
+  /// The state of a job.
+  ///
+  /// @param tasks the number of recorded tasks
+  /// @param ends the number of crashes since the last task was recorded
+  record Entry(boolean resting, int tasks, int ends) {}
+
+  JobResumeState {
+    jars = Map.copyOf(jars);
+    jobs = Map.copyOf(jobs);
+  }
+
+  static JobResumeState parse(String text) {
+    Map<String, String> jars = new TreeMap<>();
+    Map<JobId, Entry> jobs = new TreeMap<>();
+    for (String line : text.split("\n", -1)) {
+      String[] words = line.split(" ", -1);
+      if (words.length == 3 && words[0].equals("plugin")) {
+        jars.put(words[1], words[2]);
+      } else if (words[0].equals(RESUMED) || words[0].equals(RESTING)) {
+        parse(words, jobs);
+      }
+    }
+    return new JobResumeState(jars, jobs);
+  }
+
+  private static void parse(String[] words, Map<JobId, Entry> jobs) {
+    boolean resting = words[0].equals(RESTING);
+    if (words.length < 3 || words.length > 4 || (resting && words.length == 3)) {
+      return;
+    }
+    try {
+      int ends = words.length == 3 ? 1 : Integer.parseInt(words[3]);
+      jobs.put(JobId.parse(words[1]), new Entry(resting, Integer.parseInt(words[2]), ends));
+    } catch (MillraceException | NumberFormatException _) {
+      // Ignore the damaged line.
+    }
+  }
+
+  String text() {
+    StringBuilder text = new StringBuilder();
+    new TreeMap<>(jars).forEach((name, version) -> line(text, "plugin", name, version));
+    new TreeMap<>(jobs)
+        .forEach((job, entry) ->
+            line(text, entry.resting ? RESTING : RESUMED, job, entry.tasks, entry.ends));
+    return text.toString();
+  }
+
+  private static void line(StringBuilder text, String kind, Object... words) {
+    text.append(kind);
+    for (Object word : words) {
+      text.append(' ').append(word);
+    }
+    text.append('\n');
+  }
+
+  JobResumeState withResumed(JobId job, int tasks, int ends) {
+    Map<JobId, Entry> more = new TreeMap<>(jobs);
+    more.put(job, new Entry(false, tasks, ends));
+    return new JobResumeState(jars, more);
+  }
+
+  /// Returns the ledger to save at a clean shutdown.
+  ///
+  /// @param left the unfinished jobs
+  JobResumeState afterNormalStop(Collection<JobId> left) {
+    Map<JobId, Entry> resting = new TreeMap<>();
+    for (JobId job : left) {
+      Entry entry = jobs.getOrDefault(job, new Entry(true, 0, 0));
+      resting.put(job, new Entry(true, entry.tasks, entry.ends));
+    }
+    return new JobResumeState(jars, resting);
+  }
+
+  /// Returns whether an instruction came from a different jar at the previous start. An unknown jar
+  /// counts as different.
+  boolean isOtherJar(String instruction, String version) {
+    return !version.equals(jars.get(instruction));
+  }
+
+  /// Returns how often the node has crashed during a job since the job last recorded a task. A job
+  /// without an entry counts as one crash: the previous node started it, and a clean shutdown would
+  /// have written an entry.
+  ///
+  /// @param tasks the current number of recorded tasks
+  int abnormalEnds(JobId job, int tasks) {
+    Entry entry = jobs.get(job);
+    if (entry == null) {
+      return 1;
+    }
+    int before = tasks > entry.tasks ? 0 : entry.ends;
+    return entry.resting ? before : before + 1;
+  }
+}

@@ -1,0 +1,244 @@
+package dev.millrace.node;
+
+import dev.millrace.balancer.Balancer;
+import dev.millrace.balancer.ResumeRule;
+import dev.millrace.balancer.reuse.JobContent;
+import dev.millrace.base.Clock;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.Slots;
+import dev.millrace.content.ContentStore;
+import dev.millrace.home.Home;
+import dev.millrace.home.config.NodeConfig;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.task.Resources;
+import dev.millrace.model.task.TaskStatus;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.LocalWorkers;
+import dev.millrace.net.duty.Duties;
+import dev.millrace.net.duty.Duty;
+import dev.millrace.program.Instructions;
+import dev.millrace.rights.accounts.StoredSandboxPolicy;
+import dev.millrace.rights.volunteers.VolunteerRecords;
+import dev.millrace.sandbox.BubblewrapSandbox;
+import dev.millrace.sandbox.SandboxReport;
+import dev.millrace.sandbox.SharedFolders;
+import dev.millrace.worker.LocalWorker;
+import dev.millrace.worker.ProxyWorkers;
+import dev.millrace.worker.data.CatalogTaskData;
+import dev.millrace.worker.data.TaskData;
+import dev.millrace.worker.executable.DowngradeGuard;
+import dev.millrace.worker.executable.Environments;
+import dev.millrace.worker.executable.LocalPrograms;
+import dev.millrace.worker.executable.ShippedFiles;
+import dev.millrace.worker.executable.WaitingProcesses;
+import dev.millrace.worker.plugin.Plugins;
+import dev.millrace.worker.reserve.MachineReservations;
+import dev.millrace.worker.scratch.EncryptedScratch;
+import dev.millrace.worker.scratch.ScratchDisk;
+import dev.millrace.worker.view.Views;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// The resources that a node needs to run jobs: its plug-ins, its sandbox and its task slots.
+final class JobRuntime implements AutoCloseable {
+
+  private final Home home;
+  private final IdSource ids;
+  private final Clock clock;
+  private final int slots;
+  private final Resources capacity;
+  private final Plugins plugins;
+  private final EncryptedScratch scratch;
+  private final BubblewrapSandbox sandbox;
+  private final DowngradeGuard guarded;
+  private final Views views;
+  private final WaitingProcesses waiting;
+  private final ShippedFiles shipped;
+  private final Environments environments;
+  private final Closer maintenance = new Closer();
+  private volatile Supplier<List<TaskStatus>> tasks = List::of;
+
+  /// Tests whether a version is still in the store. Until a worker has started, there are no cached
+  /// copies to check.
+  private volatile Predicate<ObjectRef> stored = _ -> false;
+
+  /// The check before an image is kept for the next start. A cluster's worker can't wait for the
+  /// leader while it stops, so it relies on the periodic check after that start.
+  private volatile Predicate<ObjectRef> storedAtStop = _ -> true;
+
+  JobRuntime(Home home, NodeConfig config, IdSource ids, Clock clock) {
+    this.home = home;
+    this.ids = ids;
+    this.clock = clock;
+    this.slots = Slots.ofThisProcess().configured(config.slots());
+    this.capacity = config.capacity();
+    List<Path> secret = new ArrayList<>(config.disks());
+    secret.add(home.folder());
+    config.web().certificate().ifPresent(files -> secret.add(files.key()));
+    this.scratch = new EncryptedScratch(scratchDisk(home, config), clock);
+    this.sandbox =
+        new BubblewrapSandbox(
+            home.sandbox(), clock, new SharedFolders(config.sandboxFolders(), secret), scratch);
+    this.guarded = new DowngradeGuard(sandbox, home.folder().resolve("sandbox-level"));
+    this.views = new Views(sandbox, new FuseMountFailure(home)::save);
+    this.waiting = new WaitingProcesses(sandbox, views);
+    if (sandbox.removeRemains()) {
+      views.removeRemains();
+    }
+    this.shipped = new ShippedFiles(home.folder().resolve("programs"), ShippedFiles.MAX_IDLE_BYTES);
+    shipped.clear();
+    this.environments =
+        new Environments(
+            sandbox,
+            scratchDisk(home, config).headRoom(),
+            config.environmentCacheBytes(),
+            Optional.of(home.folder().resolve("kept-images")));
+    this.plugins = Plugins.load(home.plugins(), Instructions.load());
+  }
+
+  private static ScratchDisk scratchDisk(Home home, NodeConfig config) {
+    Path parent = config.scratchFolder().orElse(home.folder()).toAbsolutePath();
+    return new ScratchDisk(
+        parent.resolve("scratch-" + home.node()), DiskSet.options(config)::headRoomOf);
+  }
+
+  /// Starts the background task that removes the worker's unused copies of stored files. It runs
+  /// until this object is closed.
+  void expireCopies(Duties duties) {
+    maintenance.add(
+        duties.start(
+            Duty.WORKER_COPIES,
+            () -> {
+              waiting.removeIdle();
+              views.removeIdle();
+              shipped.removeIdle();
+              sandbox.removeOrphans();
+              environments.removeUnneeded(stored);
+            }));
+  }
+
+  /// Makes each later query leave a started SQL engine ready for the next query.
+  void keepEnginesWaiting() {
+    waiting.enable();
+  }
+
+  int slots() {
+    return slots;
+  }
+
+  /// The number of tasks that this node's worker has started and not finished.
+  int runningTasks() {
+    return (int) tasks.get().stream().filter(it -> it.slot() > 0 && !it.waitsForRoom()).count();
+  }
+
+  NodeCapabilities capabilities() {
+    return new NodeCapabilities(
+        plugins.instructions(), () -> sandbox.lastReport().map(guarded::checked));
+  }
+
+  /// Lets this node's worker report the machine's capabilities and free disk space to the
+  /// balancers.
+  void advertise(LocalWorker worker, Duties duties) {
+    // Rounded down to a power of two, so that the offer seldom changes.
+    worker.advertise(
+        capabilities(), () -> Long.highestOneBit(home.folder().toFile().getUsableSpace()));
+    maintenance.add(
+        duties.start(
+            Duty.SANDBOX_TEST,
+            () -> {
+              if (sandbox.lastReport().isEmpty()) {
+                sandbox.report();
+              }
+            }));
+  }
+
+  /// Returns the programs that don't need a plug-in.
+  LocalPrograms builtIns() {
+    return programs(Instructions.load());
+  }
+
+  /// Tests the sandbox again and returns the report that `doctor` shows.
+  SandboxReport checkup() {
+    SandboxReport report = guarded.checked(sandbox.retest());
+    return new SandboxReport(
+        report.level(),
+        Stream.concat(report.properties().stream(), Stream.of(views.test())).toList());
+  }
+
+  DowngradeGuard guardedSandbox() {
+    return guarded;
+  }
+
+  /// The balancer of a single machine, and the host of its volunteers.
+  record Local(Balancer balancer, ProxyWorkers host) {}
+
+  /// Starts a balancer together with a worker on this node. The balancer hasn't resumed any jobs
+  /// yet.
+  ///
+  /// @param closer stops the balancer and the worker when it is closed
+  Local start(Catalog catalog, ContentStore content, Closer closer) {
+    var data = new CatalogTaskData.Source(catalog, content, ids);
+    storedAtStop = data::isStored;
+    LocalPrograms programs = programs();
+    LocalWorker worker = closer.add(worker(data, programs));
+    var workers = new LocalWorkers();
+    var _ = workers.add(worker);
+    Balancer balancer =
+        closer.add(new Balancer(catalog, JobContent.of(content), workers, programs, 0, ids, clock));
+    balancer.admitVolunteers(new VolunteerRecords(catalog));
+    balancer.followSandboxPolicy(new StoredSandboxPolicy(catalog));
+    return new Local(balancer, new ProxyWorkers(programs, data, workers::add, clock));
+  }
+
+  /// Starts a worker for the balancers of a cluster. The caller closes it.
+  LocalWorker worker(TaskData.Source data) {
+    return worker(data, programs());
+  }
+
+  private LocalWorker worker(TaskData.Source data, LocalPrograms programs) {
+    stored = data::isStored;
+    var worker =
+        new LocalWorker(
+            data,
+            programs,
+            home.node(),
+            slots,
+            clock,
+            MachineReservations.open(capacity, home.folder()));
+    tasks = worker::status;
+    return worker;
+  }
+
+  /// Returns all programs that this node can run, including those from plug-ins.
+  LocalPrograms programs() {
+    return programs(plugins.instructions());
+  }
+
+  private LocalPrograms programs(Instructions instructions) {
+    return new LocalPrograms(instructions, guarded, shipped, views, environments, waiting)
+        .withSteps(scratch);
+  }
+
+  /// Decides which jobs of an earlier balancer continue.
+  ResumeRule resumeRule() {
+    return new UnfinishedJobs(
+        home.node(), home.folder().resolve("plugin-jobs"), plugins.versions());
+  }
+
+  @Override
+  public void close() {
+    try (plugins;
+        sandbox;
+        views;
+        waiting) {
+      maintenance.close();
+      environments.keepImages(storedAtStop);
+      shipped.clear();
+    }
+  }
+}

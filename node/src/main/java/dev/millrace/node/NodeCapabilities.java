@@ -1,0 +1,78 @@
+package dev.millrace.node;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.model.Program;
+import dev.millrace.model.cluster.Equipment;
+import dev.millrace.program.Instruction;
+import dev.millrace.program.Instructions;
+import dev.millrace.sandbox.SandboxReport;
+import dev.millrace.wire.task.ResultKey;
+import dev.millrace.worker.executable.Environments;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Supplies the computing capabilities that this node reports to the masters: cores, memory,
+/// programs and sandbox properties. Thread-safe, and never blocks.
+///
+/// This class doesn't test the sandbox, which takes a second and has side effects on the machine. A
+/// worker runs that test later ([JobRuntime#advertise]), and so does `millrace doctor`.
+final class NodeCapabilities implements Supplier<Equipment> {
+  private static final Path MEMORY = Path.of("/proc/meminfo");
+  private static final Pattern TOTAL = Pattern.compile("MemTotal: +(\\d+) kB");
+
+  private final int cores = Runtime.getRuntime().availableProcessors();
+  private final long memoryBytes = memoryBytes();
+  private final Map<String, String> programs;
+  private final Supplier<Optional<SandboxReport>> lastReport;
+
+  NodeCapabilities(Instructions instructions, Supplier<Optional<SandboxReport>> lastReport) {
+    this.programs =
+        instructions.all().stream()
+            .limit(Equipment.PROGRAMS)
+            .collect(
+                Collectors.toUnmodifiableMap(one -> one.info().name(), NodeCapabilities::digest));
+    this.lastReport = lastReport;
+  }
+
+  /// Returns the digest that identifies an instruction in jobs and their results.
+  private static String digest(Instruction instruction) {
+    Program program = new Program.Instruction(instruction.info().name(), List.of());
+    return ResultKey.program(program, _ -> instruction.semantics()).toString();
+  }
+
+  private static long memoryBytes() {
+    try {
+      Matcher total = TOTAL.matcher(Files.readString(MEMORY));
+      return total.find() ? Long.parseLong(total.group(1)) * ByteUnits.KIB : 0;
+    } catch (IOException _) {
+      return 0;
+    }
+  }
+
+  @Override
+  public Equipment get() {
+    Map<String, Boolean> holds = new HashMap<>();
+    lastReport
+        .get()
+        .ifPresent(report -> {
+          report.properties().forEach(property -> holds.put(property.name(), property.holds()));
+          holds.put(Equipment.COMPLETE, false);
+          holds.put(Equipment.entryOf(report.level()), report.complete());
+          if (report.level().hasNamespaces()) {
+            holds.put(Equipment.entryOfImages(Environments.ARCHITECTURE), true);
+          } else {
+            holds.put(Equipment.RELOCATION, true);
+          }
+        });
+    return new Equipment(cores, memoryBytes, programs, holds);
+  }
+}

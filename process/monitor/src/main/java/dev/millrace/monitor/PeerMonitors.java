@@ -1,0 +1,126 @@
+package dev.millrace.monitor;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.cluster.Lease;
+import dev.millrace.model.cluster.MonitorStatus;
+import dev.millrace.model.cluster.ProcessTable;
+import dev.millrace.wire.monitor.MonitorCalls;
+import dev.millrace.wire.peer.Procedure;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Exchanges process tables with the monitors of other machines (*siblings*), and restarts those
+/// that have stopped reporting. All communication goes through the leader, so no monitor is
+/// restarted while there is no leader. Not thread-safe. See decision 30.
+final class PeerMonitors {
+  /// The number of consecutive responses that a monitor needs from the leader before it restarts
+  /// any sibling. After a full cluster restart or a period without a leader, the siblings need time
+  /// to report too.
+  static final int SETTLING_RESPONSES = 5;
+
+  private static final Logger LOG = LoggerFactory.getLogger(PeerMonitors.class);
+
+  /// Calls the leading master, and fails as [dev.millrace.net.peer.Peers#callLeader].
+  interface Leader {
+    <Q, A> A call(Procedure<Q, A> procedure, Q request);
+  }
+
+  /// Restarts a sibling, without waiting for it.
+  interface Restart {
+    /// Starts the restart, which must have no further effects once `atMost` has passed.
+    void begin(MonitorStatus sibling, Lease lease, Duration atMost);
+  }
+
+  private final Leader leader;
+  private final Optional<Restart> restart;
+  private final Clock clock;
+  private long startedUnder;
+  private long responses;
+  private boolean complained;
+  private List<MonitorStatus> silentBefore = List.of();
+
+  /// @param startedUnder the epoch of the lease under which a sibling started this monitor, or 0
+  PeerMonitors(Leader leader, Optional<Restart> restart, long startedUnder, Clock clock) {
+    this.leader = leader;
+    this.restart = restart;
+    this.startedUnder = startedUnder;
+    this.clock = clock;
+  }
+
+  /// Sends one report to the leader, and restarts silent siblings if necessary.
+  ///
+  /// @throws MillraceException STALE_EPOCH if this monitor should not have been started
+  void step(ProcessTable table) {
+    List<MonitorStatus> silent =
+        report(table).stream()
+            .filter(sibling -> sibling.state() == MonitorStatus.State.SILENT)
+            .toList();
+    if (responses >= SETTLING_RESPONSES && restart.isPresent()) {
+      // Require two responses in a row, because a leader that was paused sees all monitors as
+      // silent.
+      silent.stream()
+          .filter(silentBefore::contains)
+          .forEach(sibling -> claim(sibling, restart.get()));
+    }
+    silentBefore = silent;
+  }
+
+  private List<MonitorStatus> report(ProcessTable table) {
+    try {
+      List<MonitorStatus> siblings =
+          leader.call(MonitorCalls.REPORT, new MonitorCalls.Report(table, startedUnder));
+      if (responses++ == 0) {
+        LOG.info("event=monitor-heard siblings={}", siblings.size());
+      }
+      startedUnder = 0;
+      complained = false;
+      return siblings;
+    } catch (MillraceException e) {
+      if (e.code() == ErrorCode.STALE_EPOCH) {
+        throw e;
+      }
+      if (!complained) {
+        LOG.info("event=monitor-alone reason=\"{}\"", e.getMessage());
+      }
+      complained = true;
+      responses = 0;
+      return List.of();
+    }
+  }
+
+  /// Acquires the lease for restarting a sibling, and starts the restart. The lease is timed from
+  /// when the request was sent, and only two thirds of it are used, so this monitor finishes before
+  /// another can acquire it.
+  private void claim(MonitorStatus sibling, Restart action) {
+    long sentNanos = clock.nanoTime();
+    try {
+      Lease lease = leader.call(MonitorCalls.RESTART, sibling.machine());
+      Duration left =
+          lease.length().multipliedBy(2).dividedBy(3).minusNanos(clock.nanoTime() - sentNanos);
+      if (left.isPositive()) {
+        LOG.warn("event=sibling-restart machine={} lease={}", sibling.machine(), lease.epoch());
+        action.begin(sibling, lease, left);
+      }
+    } catch (MillraceException e) {
+      LOG.info(
+          "event=sibling-not-restarted machine={} reason=\"{}\"",
+          sibling.machine(),
+          e.getMessage());
+    }
+  }
+
+  /// Tells the others not to restart this monitor.
+  void leave() {
+    try {
+      leader.call(MonitorCalls.LEAVE, Done.DONE);
+    } catch (MillraceException e) {
+      LOG.info("event=monitor-left-unheard reason=\"{}\"", e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package dev.millrace.analyses;
+
+import dev.millrace.analyses.Review.Status;
+import dev.millrace.analysis.cohort.Summaries;
+import dev.millrace.analysis.report.Report;
+import dev.millrace.base.Text;
+import dev.millrace.client.operation.CohortOperations;
+import dev.millrace.client.operation.CohortOperations.PersonSummary;
+import dev.millrace.client.operation.CohortOperations.Severity;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// A short summary of a finished analysis. If the recording covers several patients, the worst
+/// result counts.
+///
+/// @param text a phrase that may contain a patient's name and measurements
+/// @param findings a digest of each finding for any patient, covering the vital sign and the
+///   severity but no measured value
+record AnalysisSummary(
+    Status standing,
+    double priority,
+    Optional<Severity> severity,
+    String text,
+    List<Integer> findings) {
+  private AnalysisSummary(
+      Status status, double priority, Optional<Severity> severity, String text) {
+    this(status, priority, severity, text, List.of());
+  }
+
+  static AnalysisSummary failed(String why) {
+    return new AnalysisSummary(Status.FAILED, 0, Optional.empty(), why);
+  }
+
+  static AnalysisSummary of(Report report) {
+    if (report.failure().isPresent()) {
+      return report.doubts().isEmpty()
+          ? failed(report.failure().get())
+          : new AnalysisSummary(
+              Status.QUESTION, 0, Optional.empty(), report.doubts().getFirst().question());
+    }
+    List<PersonSummary> summaries = Summaries.of(report).persons();
+    List<AnalysisSummary> persons =
+        summaries.stream()
+            .map(AnalysisSummary::of)
+            .sorted(
+                Comparator.comparing(AnalysisSummary::standing)
+                    .thenComparingDouble(it -> -it.priority))
+            .toList();
+    AnalysisSummary worst = persons.getFirst();
+    long others = persons.stream().filter(it -> it.standing == worst.standing).count() - 1;
+    String more =
+        others == 0 ? "" : " (and " + others + (others == 1 ? " more person)" : " more persons)");
+    return new AnalysisSummary(
+        worst.standing, worst.priority, worst.severity, worst.text + more, digests(summaries));
+  }
+
+  /// Computes the digests of the findings. A severe finding also gets the digest of a moderate one,
+  /// so a result that is no worse than another has a subset of its digests.
+  private static List<Integer> digests(List<PersonSummary> persons) {
+    List<Integer> digests = new ArrayList<>();
+    Map<String, Integer> counts = new HashMap<>();
+    for (int person = 0; person < persons.size(); person++) {
+      for (var finding : persons.get(person).assessment().orElseThrow().findings()) {
+        for (Severity level : List.of(Severity.MODERATE, Severity.SEVERE)) {
+          if (finding.severity().compareTo(level) >= 0) {
+            String kind = person + " " + level + " " + finding.sign();
+            digests.add((kind + " " + counts.merge(kind, 1, Integer::sum)).hashCode());
+          }
+        }
+      }
+    }
+    return digests;
+  }
+
+  private static AnalysisSummary of(PersonSummary person) {
+    CohortOperations.Assessment assessment = person.assessment().orElseThrow();
+    Status status =
+        switch (assessment.outcome()) {
+          case NEEDS_LOOK -> Status.NEEDS_LOOK;
+          case NOT_JUDGED -> Status.NOT_JUDGED;
+          case NOTHING_STANDS_OUT -> Status.CLOSED;
+        };
+    String name = person.name().isEmpty() ? "" : Text.printable(person.name()) + ": ";
+    return new AnalysisSummary(
+        status,
+        person.priority(),
+        assessment.severity(),
+        name + person.reasons().stream().findFirst().orElse(assessment.headline()));
+  }
+}

@@ -1,0 +1,294 @@
+package dev.millrace.analyses;
+
+import dev.millrace.analyses.Review.Status;
+import dev.millrace.analysis.cohort.OutdatedSummaries;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.AnalysisOperations.State;
+import dev.millrace.client.operation.AttentionOperations.Finding;
+import dev.millrace.client.operation.AttentionOperations.Item;
+import dev.millrace.client.operation.AttentionOperations.Items;
+import dev.millrace.client.operation.AttentionOperations.Seen;
+import dev.millrace.client.operation.AttentionOperations.Topic;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobState;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.records.FileIndex;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.audit.Audit;
+import dev.millrace.rights.guard.Guard;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// Lists the analyses that need review, for callers who may read their results or recordings. It
+/// reads only the index entries for the caller's folders, and checks each one against the current
+/// permissions and files. Thread-safe.
+///
+/// @param byRecording decides who may read an analysis through its recording
+public record UnreviewedAnalyses(
+    FileAnalyses analyses,
+    Reviewer reviewer,
+    RecordingResults byRecording,
+    Guard guard,
+    Audit audit) {
+  /// The prefix of an item id, which is followed by the job id.
+  private static final String ID = "recording-";
+
+  /// The limits on index entries read and analyses checked, for each review status.
+  private static final int MAX_ENTRIES = 4000;
+
+  private static final int MAX_COUNTED = 200;
+
+  /// The maximum number of analyses listed. Listing an analysis requires reading its report.
+  private static final int MAX_LISTED = 20;
+
+  /// The number of concurrent catalog queries. Concurrent queries share one round trip among the
+  /// masters.
+  private static final int AT_ONCE = 16;
+
+  private static final Map<Status, Topic> TOPICS =
+      new EnumMap<>(
+          Map.of(
+              Status.NEEDS_LOOK, Topic.NEEDS_LOOK,
+              Status.QUESTION, Topic.QUESTION,
+              Status.FAILED, Topic.FAILED_ANALYSIS,
+              Status.NOT_JUDGED, Topic.NOT_JUDGED));
+
+  private static final Comparator<StoredAnalysis> WORST_FIRST =
+      Comparator.comparing(
+              (StoredAnalysis it) -> it.review().orElseThrow(),
+              Comparator.comparing(Review::standing).thenComparingDouble(it -> -it.priority()))
+          .thenComparing(StoredAnalysis::job, Comparator.reverseOrder());
+
+  /// Returns the job id in an item id, if the item is a recording.
+  public static Optional<JobId> jobOf(String item) {
+    return Optional.of(item)
+        .filter(id -> id.matches(ID + "[0-9a-f]{32}"))
+        .map(id -> JobId.parse(id.substring(ID.length())));
+  }
+
+  /// Lists the open findings, worst first.
+  ///
+  /// @param marked the ids of items that the caller has marked as seen for themselves only
+  public Items list(Caller caller, Set<String> marked) {
+    // The background task also reviews these, but slightly later.
+    List<Row<StoredAnalysis>> pending = rows(caller, Status.PENDING).limit(MAX_LISTED).toList();
+    var _ = each(pending, reviewer::review);
+    boolean more = false;
+    List<Row<StoredAnalysis>> found = new ArrayList<>();
+    for (Status status : TOPICS.keySet()) {
+      List<Row<StoredAnalysis>> rows =
+          rows(caller, status)
+              .filter(row -> !marked.contains(ID + row.value().job()))
+              .limit(MAX_COUNTED)
+              .toList();
+      more |= rows.size() == MAX_COUNTED;
+      each(
+              rows,
+              row ->
+                  isShown(caller, row) && !isRepeated(caller, row.value(), marked)
+                      ? Optional.of(row)
+                      : Optional.empty())
+          .stream()
+          .sorted(Comparator.comparing(Row::value, WORST_FIRST))
+          .forEach(found::add);
+    }
+    List<Row<StoredAnalysis>> first = found.stream().limit(MAX_LISTED).toList();
+    List<Item> items = each(first, row -> item(caller, row));
+    items.stream()
+        .flatMap(item -> item.folder().stream())
+        .collect(Collectors.toMap(KeyScope::bucket, KeyScope::toString, CohortReader::sharedFolder))
+        .values()
+        .forEach(folder -> audit.record(caller, "list-figures", folder));
+    return new Items(
+        items,
+        found.size() - first.size() + items.size(),
+        more,
+        !found.isEmpty()
+            || analyses.index().first(folders(caller).toList(), MAX_LISTED).findAny().isPresent());
+  }
+
+  private static <T> List<T> each(
+      List<Row<StoredAnalysis>> rows, Function<Row<StoredAnalysis>, Optional<T>> step) {
+    return rows.stream()
+        .gather(Gatherers.mapConcurrent(AT_ONCE, step))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static Stream<String> folders(Caller caller) {
+    return caller.administrator()
+        ? Stream.of("")
+        : caller.grants().stream()
+            .filter(grant -> grant.rights().contains(Right.READ))
+            .map(grant -> grant.bucket() + "/" + grant.prefix())
+            .distinct();
+  }
+
+  private Stream<Row<StoredAnalysis>> rows(Caller caller, Status status) {
+    return analyses
+        .index()
+        .first(
+            folders(caller).map(folder -> StoredAnalysis.openTerm(status) + folder).toList(),
+            MAX_ENTRIES);
+  }
+
+  private boolean isShown(Caller caller, Row<StoredAnalysis> row) {
+    StoredAnalysis analysis = row.value();
+    if (analyses.hasResult(analysis, analysis.result())) {
+      return mayReadResult(caller, analysis) || byRecording.mayRead(caller, analysis);
+    }
+    reviewer.noteMissing(row);
+    return reviewer.state(analysis) != JobState.SUCCEEDED && byRecording.mayRead(caller, analysis);
+  }
+
+  /// Returns whether a worse analysis of the same recording hides this one, so that each recording
+  /// is listed only once. Marking an analysis as seen also covers the analyses that had been
+  /// started by then.
+  private boolean isRepeated(Caller caller, StoredAnalysis analysis, Set<String> marked) {
+    return analyses
+        .index()
+        .first(List.of(FileIndex.term(analysis.input(0))), MAX_LISTED)
+        .filter(row -> row.value().recording().equals(analysis.recording()))
+        .filter(row ->
+            row.value()
+                .review()
+                .filter(it -> TOPICS.containsKey(it.standing()))
+                .filter(it ->
+                    it.seen()
+                        .map(seen -> seen.timeMillis() >= analysis.startedMillis())
+                        .orElse(true))
+                .isPresent())
+        .filter(row -> WORST_FIRST.compare(row.value(), analysis) < 0)
+        .filter(row ->
+            !marked.contains(ID + row.value().job())
+                || row.value().startedMillis() >= analysis.startedMillis())
+        .anyMatch(row -> isShown(caller, row));
+  }
+
+  private boolean mayReadResult(Caller caller, StoredAnalysis analysis) {
+    return guard.may(caller, Right.READ, analysis.bucket(), analysis.result().path());
+  }
+
+  private Optional<Item> item(Caller caller, Row<StoredAnalysis> row) {
+    StoredAnalysis analysis = row.value();
+    KeyScope file = shownName(caller, analysis);
+    return reviewer
+        .review(row)
+        .flatMap(analysisSummary ->
+            Optional.ofNullable(TOPICS.get(analysisSummary.standing()))
+                .map(topic ->
+                    new Item(
+                        ID + analysis.job(),
+                        topic,
+                        analysis.job().toString(),
+                        KeyPaths.name(file.path()),
+                        Optional.of(new KeyScope(file.bucket(), KeyPaths.parent(file.path()))),
+                        Optional.of(analysis.startedMillis()),
+                        analyses.isOutdated(analysis.result())
+                            ? OutdatedSummaries.before(analysisSummary.text())
+                            : analysisSummary.text(),
+                        analysisSummary.severity())));
+  }
+
+  /// Returns the name to display: the recording's if possible, otherwise the result's. An uploaded
+  /// local file is stored under a meaningless name.
+  private KeyScope shownName(Caller caller, StoredAnalysis analysis) {
+    KeyScope main = analysis.input(0);
+    return !main.bucket().system() && guard.may(caller, Right.READ, main.bucket(), main.path())
+        ? main
+        : KeyScope.of(analysis.bucket(), analysis.path());
+  }
+
+  private Optional<Row<StoredAnalysis>> find(Caller caller, JobId job) {
+    return analyses
+        .index()
+        .first(List.of(StoredAnalysis.jobTerm(job)), 1)
+        .filter(row -> isShown(caller, row))
+        .findAny();
+  }
+
+  /// Returns one finding. Fails with `NO_SUCH_RECORD` if it doesn't exist or the caller may not
+  /// read it.
+  public Finding get(Caller caller, JobId job, Set<String> marked) {
+    Row<StoredAnalysis> row =
+        find(caller, job)
+            .orElseThrow(() ->
+                new MillraceException(
+                    ErrorCode.NO_SUCH_RECORD,
+                    "analysis: it was deleted or rerun, or you may not read it: look under Analyses"));
+    StoredAnalysis analysis = row.value();
+    Review review = analysis.review().orElseThrow();
+    // A review can also be closed by age or by a later analysis, so only the report shows whether
+    // the analysis failed.
+    Status status = reviewer.review(row).map(AnalysisSummary::standing).orElse(Status.PENDING);
+    boolean direct = mayReadResult(caller, analysis);
+    return new Finding(
+        direct ? analysis.bucket() : analysis.input(0).bucket(),
+        direct ? analysis.path() : analysis.inputs().getFirst().key(),
+        !direct,
+        switch (status) {
+          case PENDING -> State.RUNNING;
+          case QUESTION, FAILED -> State.FAILED;
+          case NEEDS_LOOK, NOT_JUDGED, CLOSED -> State.DONE;
+        },
+        analyses.hasResult(analysis, analysis.result()),
+        Optional.of(ID + job)
+            .filter(id -> TOPICS.containsKey(status) && review.open() && !marked.contains(id)),
+        review.seen());
+  }
+
+  /// The outcome of marking an analysis as seen.
+  public sealed interface Marked {
+    /// The mark was stored and audited, or was already in place.
+    record Done() implements Marked {}
+
+    /// The analysis doesn't exist, or the caller may not read it.
+    record Unknown() implements Marked {}
+
+    /// The caller has only read permission, so the mark must not apply to anyone else.
+    record Personal(String subject) implements Marked {}
+  }
+
+  /// Marks an analysis as seen for everyone, if the caller may write to its result or its
+  /// recording.
+  ///
+  /// @param seen the mark, or empty to remove it
+  public Marked mark(Caller caller, JobId job, Optional<Seen> seen) {
+    return Records.retrying(() -> {
+      Optional<Row<StoredAnalysis>> row = find(caller, job);
+      if (row.isEmpty()) {
+        return new Marked.Unknown();
+      }
+      StoredAnalysis analysis = row.get().value();
+      String subject = shownName(caller, analysis).toString();
+      if (Stream.of(analysis.result(), analysis.input(0))
+          .noneMatch(it -> guard.may(caller, Right.WRITE, it.bucket(), it.path()))) {
+        return new Marked.Personal(subject);
+      }
+      Review review = analysis.review().orElseThrow();
+      // An unfinished analysis can't have been seen.
+      if (review.seen().isPresent() != seen.isPresent() && reviewer.state(analysis).ended()) {
+        List<RecordChange> changes =
+            analyses.index().write(row, analysis.key(), analysis.with(review.seenBy(seen)));
+        changes.add(audit.entry(caller, seen.isPresent() ? "mark-seen" : "mark-unseen", subject));
+        analyses.index().records().change(changes);
+      }
+      return new Marked.Done();
+    });
+  }
+}

@@ -1,0 +1,376 @@
+package dev.millrace.backup;
+
+import dev.millrace.backup.files.FileRestore;
+import dev.millrace.backup.format.ErasureLog;
+import dev.millrace.backup.format.Repository;
+import dev.millrace.backup.format.Snapshot;
+import dev.millrace.backup.format.TargetMarker;
+import dev.millrace.backup.restore.SnapshotFiles;
+import dev.millrace.backup.snapshot.KnownSnapshots;
+import dev.millrace.backup.snapshot.Pruning;
+import dev.millrace.backup.snapshot.SnapshotWriter;
+import dev.millrace.backup.snapshot.TargetRepair;
+import dev.millrace.backup.snapshot.TaskProgress;
+import dev.millrace.backup.snapshot.Verification;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.FolderTree;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Retry;
+import dev.millrace.base.Waits;
+import dev.millrace.client.operation.BackupOperations.BackupReport;
+import dev.millrace.client.operation.BackupOperations.SnapshotSummary;
+import dev.millrace.client.operation.BackupOperations.StartBackupTask;
+import dev.millrace.client.operation.SnapshotFileOperations;
+import dev.millrace.content.erased.ErasedList;
+import dev.millrace.monitoring.backup.BackupRecords;
+import dev.millrace.monitoring.backup.DiskRecords;
+import dev.millrace.monitoring.backup.SnapshotRetention;
+import dev.millrace.monitoring.backup.VerificationProgress;
+import dev.millrace.net.Catalog;
+import dev.millrace.wire.FeatureFormat;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Performs each kind of backup task, and records its results in the catalog.
+final class BackupTaskExecutor {
+
+  /// A step is retried after a leader change, or if a chunk that it needed has been freed.
+  private static final int ATTEMPTS = 4;
+
+  private static final Duration PAUSE = Duration.ofSeconds(3);
+
+  /// Scheduled prunes keep snapshots younger than this, because a user may have just created one on
+  /// purpose.
+  private static final Duration RECENT = Duration.ofDays(1);
+
+  /// The maximum number of snapshots listed in a prune's plan.
+  private static final int NAMED_SNAPSHOTS = 500;
+
+  private final LocalBackupMaster.Parts parts;
+  private final Catalog catalog;
+  private final BackupRecords records;
+  private final Repository repository;
+  private final String address;
+  private final Path scratch;
+  private final TaskProgress progress;
+
+  /// True if no 0.3.0 master remains. Such a master would prune without regard to second copies or
+  /// the store's list of snapshots.
+  private final boolean upgraded;
+
+  BackupTaskExecutor(
+      LocalBackupMaster.Parts parts, Repository repository, Path scratch, TaskProgress progress) {
+    this.parts = parts;
+    this.catalog = parts.store().catalog();
+    this.records = new BackupRecords(catalog);
+    this.repository = repository;
+    this.address = repository.target().address();
+    this.scratch = scratch;
+    this.progress = progress;
+    repository.target().whileWaiting(progress::check);
+    this.upgraded = parts.format().getAsInt() >= FeatureFormat.MOVES;
+  }
+
+  BackupReport run(StartBackupTask request) {
+    if (!upgraded) {
+      repository.writeNoCopies();
+    }
+    try {
+      Files.createDirectories(scratch);
+      return switch (request.action()) {
+        case RUN -> retrying(this::save);
+        case VERIFY -> verify(request.readPercent().orElse(100));
+        case PRUNE -> request.forget().isPresent() ? forget(request) : prune(request);
+        case SCHEDULED -> scheduled();
+        case FILL ->
+            recordingDamage(() ->
+                new ClusterDataRestore(parts.store(), repository, progress)
+                    .run(LocalBackupMaster.restorer(parts), scratch));
+        case GET -> recordingDamage(() -> get(request.files().orElseThrow()));
+      };
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.IO_ERROR, "folder " + scratch + ": " + e.getMessage() + ": check the disk", e);
+    } finally {
+      FolderTree.remove(scratch);
+    }
+  }
+
+  private BackupReport retrying(Supplier<BackupReport> step) {
+    Consumer<Duration> pause =
+        time -> {
+          progress.check();
+          Waits.pause("backup", time);
+        };
+    return new Retry(ATTEMPTS, PAUSE, PAUSE, pause)
+        .run(
+            e ->
+                e.code() == ErrorCode.CHUNK_GONE
+                    || e.code() == ErrorCode.BUSY
+                    || e.code().kind() == ErrorCode.Kind.RETRYABLE,
+            step);
+  }
+
+  private BackupReport recordingDamage(Supplier<BackupReport> reader) {
+    try {
+      return retrying(reader);
+    } finally {
+      if (repository.metDamage()) {
+        KnownSnapshots known =
+            repository
+                .marker()
+                .filter(marker ->
+                    records.targets().stream()
+                        .anyMatch(it ->
+                            it.address().equals(address) && it.owner().equals(marker.owner())))
+                .map(this::known)
+                .orElse(KnownSnapshots.NONE);
+        new Verification(repository, known, progress)
+            .afterReading(scratch)
+            .ifPresent(why -> records.update(address, target -> target.damaged(why)));
+      }
+    }
+  }
+
+  private long now() {
+    return parts.store().clock().currentMillis();
+  }
+
+  /// Returns the marker of a target that this task is about to write to, after checking its owner.
+  private TargetMarker marker() {
+    return repository.beginKeyChange(repository.requireOwner(records.target(address).owner()));
+  }
+
+  private TargetDisk disk(TargetMarker marker) {
+    return new TargetDisk(
+        new DiskRecords(catalog, parts.store().clock()), address, marker.diskName());
+  }
+
+  private KnownSnapshots known(TargetMarker marker) {
+    return upgraded ? disk(marker) : KnownSnapshots.NONE;
+  }
+
+  private BackupReport save() {
+    TargetMarker marker = marker();
+    KnownSnapshots known = known(marker);
+    new Verification(repository, known, progress).beforeWriting(scratch);
+    long erasures = ErasedList.read(catalog).fingerprint();
+    Snapshot snapshot =
+        new SnapshotWriter(parts.store(), repository, scratch, progress).write(known);
+    TargetRepair.Outcome outcome =
+        new TargetRepair(repository, known, progress).run(marker, scratch);
+    List<String> failures = new ArrayList<>();
+    if (outcome.states().stream().anyMatch(it -> it.id().equals(snapshot.id()) && it.complete())) {
+      disk(marker)
+          .update(disk -> disk.with(disk.snapshots(), Optional.of(snapshot.createdMillis())));
+      records.update(address, target -> target.succeeded(snapshot.createdMillis()));
+    } else {
+      long missing = snapshot.totals().missingChunks();
+      failures.add(
+          "snapshot "
+              + snapshot.id()
+              + (missing > 0
+                  ? ": it is complete except for %s chunks that the store can't read: see 'millrace health --lost'"
+                      .formatted(missing)
+                  : ": some of it can't be read back from the target: check the disk or network share, and run it again"));
+    }
+    failures.addAll(outcome.failures());
+    disk(marker).update(disk -> parts.withPlacement(disk).withEarlierKey(outcome.hasEarlierKey()));
+    List<String> notes = new ArrayList<>();
+    try {
+      repository.target().renewLocks().ifPresent(notes::add);
+      Optional<String> waiting = ErasureLog.waiting(repository);
+      waiting.ifPresent(notes::add);
+      if (parts.format().getAsInt() >= FeatureFormat.RELEASE_05) {
+        disk(marker)
+            .update(disk ->
+                disk.withErasures(waiting.isEmpty() ? erasures : ErasedList.EMPTY.fingerprint()));
+      }
+    } catch (MillraceException e) {
+      progress.check();
+      failures.add(
+          "snapshot %s is saved, but object lock may not protect it: %s"
+              .formatted(snapshot.id(), e.getMessage()));
+    }
+    if (!marker.earlierKeys().isEmpty()) {
+      notes.add(
+          outcome.hasEarlierKey()
+              ? "the earlier recovery key still opens its damaged files: see 'millrace backup verify'"
+              : "all its files are encrypted under the new recovery key");
+    }
+    return new BackupReport(Optional.of(snapshot.id()), snapshot.figures(), notes, failures);
+  }
+
+  /// Verifies the target. If another store has taken it over, the result isn't recorded in this
+  /// store's disk records.
+  private BackupReport verify(int percent) {
+    String owner = records.target(address).owner();
+    Optional<TargetMarker> own =
+        repository.marker().filter(it -> it.owner().equals(owner)).map(_ -> marker());
+    BackupReport report =
+        new Verification(repository, own.map(this::known).orElse(KnownSnapshots.NONE), progress)
+            .run(percent, scratch);
+    if (percent == 100 && report.failures().isEmpty()) {
+      own.ifPresent(marker -> {
+        disk(marker).update(disk -> disk.with(VerificationProgress.done(now())));
+        records.update(address, new TaskRecords(catalog)::verified);
+      });
+    }
+    return report;
+  }
+
+  private BackupReport scheduled() {
+    BackupReport saved;
+    try {
+      saved = retrying(this::save);
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.DISK_FULL) {
+        throw e;
+      }
+      makeRoom(e);
+      saved = retrying(this::save);
+    }
+    List<String> failures = new ArrayList<>(saved.failures());
+    if (failures.isEmpty()) {
+      try {
+        var _ = prune(scheduledPolicy(false), false);
+      } catch (MillraceException e) {
+        progress.check();
+        failures.add(String.valueOf(e.getMessage()));
+      }
+    }
+    // Read back regardless, so that a backup or prune that fails every day doesn't stop the search
+    // for damage.
+    failures.addAll(readBack());
+    return new BackupReport(
+        saved.snapshot(), saved.figures(), saved.notes(), failures.stream().distinct().toList());
+  }
+
+  /// Frees space on a full target by removing what the retention policy doesn't keep, and nothing
+  /// more.
+  private void makeRoom(MillraceException full) {
+    try {
+      var _ = prune(scheduledPolicy(true), false);
+    } catch (MillraceException e) {
+      // A prune deletes before it writes, so it may have freed enough.
+      if (e.code() != ErrorCode.DISK_FULL) {
+        throw new MillraceException(full.code(), full.getMessage() + ". " + e.getMessage(), e);
+      }
+    }
+  }
+
+  private List<String> readBack() {
+    TargetMarker marker = marker();
+    TargetDisk disk = disk(marker);
+    VerificationProgress before = disk.stored().readBack();
+    int end = before.dueSlice(now(), records.period().orElse(RECENT));
+    List<String> failures =
+        new Verification(repository, known(marker), progress)
+            .readSlices(before.slice(), end, scratch)
+            .failures();
+    if (failures.isEmpty()) {
+      disk.update(it -> it.with(before.advancedTo(end, now())));
+    }
+    return failures;
+  }
+
+  private Pruning.Policy scheduledPolicy(boolean full) {
+    Clock clock = parts.store().clock();
+    long cleanMillis = disk(marker()).stored().cleanMillis();
+    return new Pruning.Policy(
+        (all, damaged) -> {
+          Set<String> kept =
+              new HashSet<>(records.retention().kept(all, damaged, clock.earliestMillis()));
+          all.stream()
+              .filter(it -> it.createdMillis() > clock.earliestMillis() - RECENT.toMillis())
+              .filter(it -> it.createdMillis() < clock.latestMillis() + RECENT.toMillis())
+              .forEach(it -> kept.add(it.id()));
+          return kept;
+        },
+        // Erased data is removed together with its last snapshot. Other unused data waits until
+        // repacking is worthwhile.
+        oldestMillis ->
+            full || (oldestMillis > cleanMillis && !ErasedList.read(catalog).isEmpty()));
+  }
+
+  private BackupReport prune(StartBackupTask request) {
+    SnapshotRetention rule =
+        request.keep().map(SnapshotRetention::parse).orElseGet(records::retention);
+    long earliestMillis = parts.store().clock().earliestMillis();
+    return prune(
+        new Pruning.Policy((all, damaged) -> rule.kept(all, damaged, earliestMillis), _ -> true),
+        request.dryRun().orElse(false));
+  }
+
+  private BackupReport prune(Pruning.Policy policy, boolean dryRun) {
+    TargetMarker marker = marker();
+    List<String> held = disk(marker).stored().snapshots().held();
+    Pruning.Outcome outcome =
+        new Pruning(repository, known(marker), scratch, progress)
+            .run(policy.alsoKeeping(held), dryRun);
+    List<String> notes = new ArrayList<>(UnrecognizedSnapshots.describe(held).stream().toList());
+    if (dryRun) {
+      lines("would remove ", outcome.removed()).forEach(notes::add);
+      lines("would keep ", outcome.kept()).forEach(notes::add);
+    }
+    outcome.cleanMillis().ifPresent(millis -> disk(marker).update(disk -> disk.cleaned(millis)));
+    return new BackupReport(
+        Optional.empty(),
+        Map.of(
+            "keptSnapshots",
+            (long) outcome.kept().size(),
+            "removedSnapshots",
+            (long) outcome.removed().size(),
+            "freedBytes",
+            outcome.freedBytes()),
+        notes,
+        List.of());
+  }
+
+  private static Stream<String> lines(String verb, List<SnapshotSummary> snapshots) {
+    return snapshots.stream()
+        .limit(NAMED_SNAPSHOTS)
+        .map(it -> verb + it.id() + " of " + Instant.ofEpochSecond(it.createdMillis() / 1000));
+  }
+
+  private BackupReport forget(StartBackupTask request) {
+    String which = request.forget().orElseThrow();
+    TargetMarker marker = marker();
+    TargetDisk disk = disk(marker);
+    List<String> ids = List.of(which);
+    if (which.equals(StartBackupTask.MISSING)) {
+      var _ = disk.list(repository);
+      ids = disk.stored().snapshots().missing();
+      disk.deleted(ids);
+      if (!ids.isEmpty()) {
+        // An older copy of the target may contain data that has since been erased.
+        disk.update(it -> it.cleaned(0));
+      }
+    } else {
+      boolean held = disk.stored().snapshots().held().contains(which);
+      new Pruning(repository, disk, scratch, progress)
+          .forget(which, held, request.force().orElse(false));
+    }
+    return new BackupReport(
+        Optional.empty(), Map.of("removedSnapshots", (long) ids.size()), List.of(), List.of());
+  }
+
+  private BackupReport get(SnapshotFileOperations.GetFiles request) {
+    try (var files = new SnapshotFiles(repository, request.snapshot(), scratch, progress::check)) {
+      return new FileRestore(parts.files(), files, request, progress).run();
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package dev.millrace.backup;
+
+import dev.millrace.backup.format.BlobIndex;
+import dev.millrace.backup.format.Repository;
+import dev.millrace.backup.restore.ChunkRestore;
+import dev.millrace.backup.snapshot.SnapshotWriter;
+import dev.millrace.backup.snapshot.TaskProgress;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.BackupOperations.BackupReport;
+import dev.millrace.monitoring.backup.BackupRecords;
+import dev.millrace.net.StorePause;
+import dev.millrace.net.VolumeRestorer;
+import dev.millrace.records.Records;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Copies the data of a restored cluster from the backup target, and records its progress after
+/// each volume.
+final class ClusterDataRestore {
+
+  private final SnapshotWriter.Source store;
+  private final Repository repository;
+  private final TaskProgress progress;
+  private final BackupRecords.Restored restored;
+  private long missingBefore;
+
+  ClusterDataRestore(SnapshotWriter.Source store, Repository repository, TaskProgress progress) {
+    this.store = store;
+    this.repository = repository;
+    this.progress = progress;
+    this.restored = new BackupRecords(store.catalog()).restored().orElseThrow();
+  }
+
+  BackupReport run(VolumeRestorer restorer, Path scratch) {
+    try (BlobIndex index = BlobIndex.load(repository, scratch, progress::check)) {
+      var chunks = new ChunkRestore(index, store.catalog(), store.chunks(), progress);
+      Optional<String> lacking =
+          chunks.run(
+              restored.nextVolume().orElse(Long.MAX_VALUE),
+              restored.lastVolume(),
+              restorer,
+              volume -> finish(volume, chunks.missing()));
+      note(Optional.empty(), Optional.empty());
+      return new BackupReport(
+          Optional.of(restored.snapshot()), Map.of(), List.of(), lacking.stream().toList());
+    } catch (MillraceException e) {
+      throw e.code() != ErrorCode.VOLUME_FULL
+          ? e
+          : new MillraceException(
+              e.code(),
+              "backup fill: a volume does not fit (%s): raise storage.volume-size at all nodes or free space, and run it again"
+                  .formatted(e.getMessage()),
+              e);
+    }
+  }
+
+  /// Records that a volume is done. A finished volume is never filled again, so one with unreadable
+  /// data first gets a second attempt.
+  private void finish(long volume, long missing) {
+    Optional<String> unreadable = repository.firstUnreadable();
+    if (missing > missingBefore
+        && unreadable.isPresent()
+        && !restored.unreadVolume().equals(Optional.of(volume))) {
+      note(Optional.of(volume), Optional.of(volume));
+      throw repository
+          .target()
+          .failure(
+              ErrorCode.IO_ERROR,
+              unreadable.get()
+                  + " can't be read: check the disk or network share, and run 'millrace backup fill' again. It then continues without what it still can't read");
+    }
+    missingBefore = missing;
+    note(Optional.of(volume + 1), Optional.empty());
+  }
+
+  private void note(Optional<Long> nextVolume, Optional<Long> unreadVolume) {
+    progress.requireSoleWriter();
+    new Records(store.catalog())
+        .change(
+            BackupRecords.RESTORED.put(
+                StorePause.KEY,
+                new BackupRecords.Restored(
+                    restored.source(),
+                    restored.snapshot(),
+                    restored.snapshotMillis(),
+                    nextVolume,
+                    restored.lastVolume(),
+                    unreadVolume)));
+  }
+}

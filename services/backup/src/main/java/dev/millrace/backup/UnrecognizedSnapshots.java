@@ -1,0 +1,92 @@
+package dev.millrace.backup;
+
+import dev.millrace.backup.format.Repository;
+import dev.millrace.backup.format.Snapshot;
+import dev.millrace.backup.format.TargetMarker;
+import dev.millrace.backup.format.TargetSecrets;
+import dev.millrace.backup.snapshot.SnapshotWriter;
+import dev.millrace.monitoring.backup.BackupRecords;
+import dev.millrace.monitoring.backup.BackupRecords.StoredTarget;
+import dev.millrace.monitoring.backup.DiskRecords;
+import dev.millrace.monitoring.backup.StoredDisk;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// When a store takes over a target, finds the snapshots that aren't known to come from its own
+/// history. The original store may have kept running after the snapshot from which this store was
+/// restored.
+record UnrecognizedSnapshots(SnapshotWriter.Source store, TargetSecrets target) {
+
+  private static final int MAX_NAMED = 10;
+
+  /// Returns the ids of the held snapshots, oldest first.
+  ///
+  /// @param marker the target's marker from before the takeover
+  List<String> find(Repository repository, Optional<TargetMarker> marker) {
+    String address = repository.target().address();
+    String name = marker.map(TargetMarker::diskName).orElse(TargetMarker.FIRST_DISK);
+    List<StoredTarget> known =
+        new BackupRecords(store.catalog())
+            .targets().stream()
+                .filter(it ->
+                    it.address().equals(address) || target.isSameAs(it.sealed(), store.keys()))
+                .toList();
+    var records = new DiskRecords(store.catalog(), store.clock());
+    List<StoredDisk> disks =
+        known.stream()
+            .flatMap(it -> records.of(it.address()).stream())
+            .filter(it -> it.name().equals(name))
+            .toList();
+    Set<String> held = new HashSet<>();
+    Set<String> written = new HashSet<>();
+    for (StoredDisk disk : disks) {
+      held.addAll(disk.snapshots().held());
+      written.addAll(disk.snapshots().expected());
+    }
+    boolean owned =
+        known.stream()
+            .anyMatch(it -> marker.map(TargetMarker::owner).equals(Optional.of(it.owner())));
+    // A restore records its snapshot's time in the record of the target that it disowned.
+    long ownMillis =
+        Stream.concat(
+                disks.stream().map(StoredDisk::lastGoodMillis),
+                known.stream().filter(it -> it.owner().isEmpty()).map(StoredTarget::lastGoodMillis))
+            .flatMap(Optional::stream)
+            .max(Long::compare)
+            .orElse(Long.MIN_VALUE);
+    return repository.snapshots().ids().stream()
+        .filter(id ->
+            held.contains(id)
+                || !(owned
+                    || written.contains(id)
+                    || repository
+                        .snapshots()
+                        .find(id)
+                        .filter(it -> isOwn(it, ownMillis))
+                        .isPresent()))
+        .toList();
+  }
+
+  /// Returns whether a snapshot belongs to this store's history. A restore adds a master key, so no
+  /// other store has the same set of keys.
+  private boolean isOwn(Snapshot snapshot, long ownMillis) {
+    return snapshot.createdMillis() <= ownMillis
+        || snapshot.keys().exportInUse().equals(store.keys().exportInUse());
+  }
+
+  /// Returns a notice about the held snapshots for the administrator, or empty if there are none.
+  static Optional<String> describe(List<String> ids) {
+    return ids.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "snapshots that another store may have written are kept until you forget each by name (%s: %s%s). They may have files that this store lacks: run 'millrace backup get TARGET BUCKET/ --snapshot ID -o mr://BUCKET/ --dry-run' to list them"
+                .formatted(
+                    ids.size(),
+                    ids.size() > MAX_NAMED ? "…, " : "",
+                    String.join(
+                        ", ", ids.subList(Math.max(0, ids.size() - MAX_NAMED), ids.size()))));
+  }
+}

@@ -1,0 +1,25 @@
+package dev.millrace.backup.format;
+
+import java.util.List;
+import java.util.Optional;
+
+/// The document that identifies a location as a backup target, and names its owner.
+///
+/// @param owner changes when a store takes over the target
+/// @param disk the disk's name, if several disks are rotated at one path; empty for the first disk
+/// @param earlierKeys the replaced recovery keys with which some files may still be encrypted
+public record TargetMarker(String owner, Optional<String> disk, List<String> earlierKeys) {
+
+  /// The name of a disk that was given none.
+  public static final String FIRST_DISK = "first";
+
+  public String diskName() {
+    return disk.orElse(FIRST_DISK);
+  }
+
+  /// Omits the keys, which are secret.
+  @Override
+  public String toString() {
+    return "Marker[" + diskName() + "]";
+  }
+}

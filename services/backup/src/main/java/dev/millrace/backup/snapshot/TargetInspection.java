@@ -1,0 +1,232 @@
+package dev.millrace.backup.snapshot;
+
+import dev.millrace.backup.format.BlobIndex;
+import dev.millrace.backup.format.DamageNote;
+import dev.millrace.backup.format.ErasureLog;
+import dev.millrace.backup.format.Integrity;
+import dev.millrace.backup.format.Pack;
+import dev.millrace.backup.format.PackReader;
+import dev.millrace.backup.format.PageReader;
+import dev.millrace.backup.format.Repository;
+import dev.millrace.backup.format.Snapshot;
+import dev.millrace.backup.format.Snapshots;
+import dev.millrace.backup.targets.BackupTarget;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// One task's view of a target: its index, the damage currently visible, and what each snapshot is
+/// missing. It changes nothing except the [DamageNote]. Not thread-safe.
+final class TargetInspection implements AutoCloseable {
+
+  /// The maximum number of lost blobs that are traced to their packs and to users' files.
+  private static final int TRACED_BLOBS = 50_000;
+
+  private final Repository repository;
+  private final TaskProgress progress;
+  private final BlobIndex index;
+  private final PackReader reader;
+  private final Optional<DamageNote> note;
+  private final Set<Id128> verified = new HashSet<>();
+  private final Set<Id128> lostBlobs = new HashSet<>();
+  private final List<Pack> missingPacks = new ArrayList<>();
+
+  private TargetInspection(BlobIndex index, Optional<DamageNote> note, TaskProgress progress) {
+    this.repository = index.repository();
+    this.progress = progress;
+    this.index = index;
+    this.reader = new PackReader(repository);
+    this.note = note;
+  }
+
+  /// Loads the index, and rereads the packs that were recorded as damaged or that look damaged.
+  ///
+  /// @param unindexed receives the packs that aren't in any index file
+  static TargetInspection begin(
+      Repository repository, Path scratch, TaskProgress progress, Consumer<Pack> unindexed) {
+    Optional<DamageNote> note = DamageNote.find(repository);
+    var inspection =
+        new TargetInspection(
+            BlobIndex.load(repository, scratch, progress::check, unindexed), note, progress);
+    try {
+      inspection.verify(
+          Stream.concat(
+                  inspection.recordedDamage().files().stream(),
+                  repository.damage().keySet().stream())
+              .flatMap(file -> Pack.idOf(Repository.originalOf(file)).stream())
+              .collect(Collectors.toSet()));
+      return inspection;
+    } catch (RuntimeException e) {
+      inspection.close();
+      throw e;
+    }
+  }
+
+  BlobIndex index() {
+    return index;
+  }
+
+  /// Returns the damage that the last task recorded.
+  DamageNote recordedDamage() {
+    return note.orElse(DamageNote.EMPTY);
+  }
+
+  /// Reads all bytes of these packs, unless this inspection has done so.
+  void verify(Set<Id128> packs) {
+    if (!hasVerified(packs)) {
+      index
+          .packs()
+          .forEach(pack -> {
+            if (packs.contains(pack.id()) && verified.add(pack.id())) {
+              progress.check();
+              index.verify(reader, pack);
+            }
+          });
+    }
+  }
+
+  boolean hasVerified(Set<Id128> packs) {
+    return verified.containsAll(packs);
+  }
+
+  /// Fails if a task is about to modify a target that has newly unreadable files. A file that an
+  /// earlier task couldn't read either doesn't cause a failure, or one bad sector would stop all
+  /// backups. Such a file may still be intact, so it is never a reason to delete anything.
+  ///
+  /// @param dryRun whether to fail without updating the damage note
+  void requireReadable(boolean dryRun) {
+    if (note.isEmpty()) {
+      throw repository
+          .target()
+          .failure(
+              ErrorCode.IO_ERROR,
+              "its list of damaged files can't be read: check the disk or network share, and run 'millrace backup verify'");
+    }
+    Optional<String> unreadable =
+        newDamage().stream()
+            .filter(it -> repository.integrity(it) == Integrity.UNREADABLE)
+            .findFirst();
+    if (unreadable.isPresent()) {
+      if (dryRun) {
+        throw repository
+            .target()
+            .failure(
+                ErrorCode.IO_ERROR,
+                unreadable.get()
+                    + " can't be read: check the disk or network share, and run 'millrace backup verify'");
+      }
+      var _ = write(recordedDamage().snapshots());
+      throw repository.unreadable(unreadable.get());
+    }
+  }
+
+  /// Returns the damaged files that the last task didn't record.
+  List<String> newDamage() {
+    Set<String> known = Set.copyOf(recordedDamage().files());
+    return repository.damage().keySet().stream().filter(it -> !known.contains(it)).toList();
+  }
+
+  /// Returns the documents that have a second copy, except for the damage note.
+  static List<String> documents(List<String> snapshots) {
+    return Stream.concat(
+            Stream.of(BackupTarget.MARKER, ErasureLog.FILE),
+            snapshots.stream().map(Snapshots::file))
+        .toList();
+  }
+
+  /// Determines what these snapshots are missing, and marks exactly their blobs as needed.
+  List<SnapshotState> mark(List<String> ids) {
+    index.clearMarks();
+    lostBlobs.clear();
+    var pages = new PageReader(index);
+    Map<String, Integer> absentOfPage = new HashMap<>();
+    Set<String> lostPages = new HashSet<>();
+    List<SnapshotState> states = new ArrayList<>();
+    for (String id : ids.reversed()) {
+      Optional<Snapshot> snapshot = repository.snapshots().find(id);
+      Set<String> ofChunks = Set.copyOf(snapshot.map(Snapshot::chunks).orElse(List.of()));
+      long absent = snapshot.isPresent() ? 0 : 1;
+      boolean traced = snapshot.isPresent();
+      for (String page : snapshot.map(Snapshot::pages).orElse(List.of())) {
+        progress.check();
+        if (index.markNeeded(Id128.parse(page), true)) {
+          Optional<List<Id128>> blobs = pages.ids(page);
+          blobs.ifPresentOrElse(
+              all -> all.forEach(blob -> index.markNeeded(blob, !ofChunks.contains(page))),
+              () -> lostPages.add(page));
+          List<Id128> lost =
+              blobs
+                  .map(all -> all.stream().filter(blob -> !index.has(blob)).toList())
+                  .orElse(List.of(Id128.parse(page)));
+          if (!lost.isEmpty()) {
+            absentOfPage.put(page, lost.size());
+            lost.stream().limit(TRACED_BLOBS - lostBlobs.size()).forEach(lostBlobs::add);
+          }
+        }
+        absent += absentOfPage.getOrDefault(page, 0);
+        traced &= !lostPages.contains(page);
+      }
+      states.add(
+          new SnapshotState(
+              id, snapshot.map(it -> it.summary(repository.target().address())), absent, traced));
+    }
+    findMissingPacks();
+    return states.reversed();
+  }
+
+  private void findMissingPacks() {
+    missingPacks.clear();
+    if (!lostBlobs.isEmpty()) {
+      index
+          .packs()
+          .forEachMissing(pack -> {
+            if (pack.blobs().stream().map(Pack.Blob::id).anyMatch(lostBlobs::contains)) {
+              missingPacks.add(pack);
+              repository.found(Pack.file(pack.id()), Integrity.LOST);
+            }
+          });
+    }
+  }
+
+  /// Returns the missing packs that contained a blob that a marked snapshot lacks.
+  List<Pack> missingPacks() {
+    return List.copyOf(missingPacks);
+  }
+
+  /// Writes the damage note for the next task and for listings. Returns an error message if that
+  /// fails.
+  Optional<String> note(List<SnapshotState> states) {
+    return write(
+        states.stream()
+            .filter(SnapshotState::damaged)
+            .collect(Collectors.toMap(SnapshotState::id, SnapshotState::absentParts)));
+  }
+
+  private Optional<String> write(Map<String, Long> snapshots) {
+    var next = new DamageNote(List.copyOf(repository.damage().keySet()), snapshots);
+    try {
+      if (!note.equals(Optional.of(next))) {
+        next.write(repository);
+      }
+      return Optional.empty();
+    } catch (MillraceException e) {
+      return Optional.of("the damage could not be recorded for the next run: " + e.getMessage());
+    }
+  }
+
+  @Override
+  public void close() {
+    index.close();
+  }
+}

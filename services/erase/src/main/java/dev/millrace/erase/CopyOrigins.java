@@ -1,0 +1,103 @@
+package dev.millrace.erase;
+
+import dev.millrace.model.ContentTag;
+import dev.millrace.model.JobId;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.SourceRecords;
+import dev.millrace.model.catalog.SourceRecords.Source;
+import dev.millrace.net.Catalog;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Maps copies back to the job results that they were made from. A copy whose data was rewritten
+/// doesn't record a producing job itself. This class follows chains of complete copies of any
+/// length, and stores nothing for copies of uploads. Not thread-safe.
+final class CopyOrigins {
+  private final Map<VersionId, Source> byCopy = new HashMap<>();
+  private final Map<StoredDataId, Source> byBytes = new HashMap<>();
+  private final Set<VersionId> copied = new HashSet<>();
+
+  /// The copied results that still exist. They carry the marks that older source records lack.
+  private final Map<VersionId, Source> existing = new HashMap<>();
+
+  /// The contents of the copies that may come from a result, or from parts of files.
+  private final Set<ContentTag> derived = new HashSet<>();
+
+  CopyOrigins(Catalog catalog) {
+    int known;
+    do {
+      known = size();
+      CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_COPY, "")
+          .forEach(record -> follow(SourceRecords.decode(record.value())));
+      if (size() > known) {
+        VersionScan.all(catalog).map(Source::of).forEach(this::examine);
+      }
+    } while (size() > known);
+  }
+
+  private int size() {
+    return byCopy.size() + byBytes.size() + derived.size();
+  }
+
+  private void follow(List<Source> row) {
+    Source copy = row.getFirst();
+    Source source = row.getLast();
+    if (copy.producer().isPresent() || source.isLocal()) {
+      return;
+    }
+    boolean whole = CopyTrace.isWhole(copy, source);
+    if (!whole || source.producer().isPresent() || mayBeDerived(source.content())) {
+      derived.add(copy.content());
+    }
+    if (whole) {
+      result(source).ifPresent(result -> add(copy, result));
+    }
+  }
+
+  private void examine(Source version) {
+    if (copied.contains(version.version())) {
+      existing.put(version.version(), version);
+    } else if (version.producer().isEmpty()) {
+      result(version).ifPresent(result -> add(version, result));
+    }
+  }
+
+  private void add(Source copy, Source result) {
+    copied.add(result.version());
+    byCopy.put(copy.version(), result);
+    StoredDataId.of(copy).ifPresent(dataId -> byBytes.put(dataId, result));
+  }
+
+  /// Returns the version itself if it is a job result, or else the result of which it is a complete
+  /// copy.
+  Optional<Source> result(Source version) {
+    return Optional.of(version)
+        .filter(it -> it.producer().isPresent())
+        .or(() -> Optional.ofNullable(byCopy.get(version.version())))
+        .or(() -> StoredDataId.of(version).map(byBytes::get))
+        .map(it -> existing.getOrDefault(it.version(), it));
+  }
+
+  /// Returns the job that produced a version or the version's original.
+  Optional<JobId> producer(TracedVersion version) {
+    return version
+        .producer()
+        .or(() -> Optional.ofNullable(byCopy.get(version.id())).flatMap(Source::producer));
+  }
+
+  /// Returns whether a copied result still exists.
+  boolean exists(Source result) {
+    return existing.containsKey(result.version());
+  }
+
+  /// Returns whether an apparent upload with this content may really be a copy whose chain has a
+  /// missing link.
+  boolean mayBeDerived(ContentTag content) {
+    return derived.contains(content);
+  }
+}

@@ -1,0 +1,135 @@
+package dev.millrace.erase;
+
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.SourceRecords.Source;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Decides whether and how a version is related to what the trace has found so far. Version ids,
+/// shared chunks and job inputs count as proof. Equal content doesn't, because many patients can
+/// have the same form or result. See `docs/design/access.md`.
+record DerivationClassifier(
+    TraceResults results, CopyOrigins origins, IdenticalContentFinder identicalContent) {
+  /// Shorter results, such as a count, are often equal by chance.
+  private static final int DISTINCTIVE_RESULT_BYTES = 64;
+
+  /// Returns the derivation that the records prove for a version, which may no longer exist. The
+  /// derivation's reason describes the version.
+  ///
+  /// @param key supplies the key under which the version was originally stored
+  Optional<Derivation> proven(Source source, Supplier<String> key) {
+    return results.isSpared(source.version())
+        ? Optional.empty()
+        : Derivation.closest(
+            results.named(source.version()), results.sharing(source), asResult(source, key));
+  }
+
+  Optional<Derivation> asResult(Source source, Supplier<String> key) {
+    return source
+        .producer()
+        .flatMap(results::job)
+        .flatMap(job -> job.ofResult(source.version(), source.mark(), key))
+        .map(it -> it.because("a result made from " + it.reason()));
+  }
+
+  /// Returns whether a version is Millrace's own copy of a local file.
+  static boolean isLocalCopy(BucketName bucket, Source version) {
+    return version.producer().isEmpty()
+        && (bucket.equals(BucketName.INPUTS) || bucket.equals(BucketName.PROGRAMS));
+  }
+
+  /// Returns the derivation of a local file, with the name of the equal version as the reason.
+  /// Equal content is sufficient here, because the original is outside the store.
+  Optional<Derivation> asLocal(Source file) {
+    return asLocal(identicalContent.as(file.content()));
+  }
+
+  Optional<Derivation> asLocal(Optional<TracedVersion> equal) {
+    return equal.filter(this::isDistinctive).map(other -> other.derivationTo(""));
+  }
+
+  /// Returns the reason to suspect that an existing version belongs to the erased files.
+  Optional<Derivation> suspected(StoredVersion version) {
+    return suspected(Source.of(version), identicalContent.as(version), true);
+  }
+
+  /// Returns the reason to suspect that a source version belonged to the erased files. Nobody can
+  /// inspect a version that no longer exists, so anything derived from it is only reported, not
+  /// destroyed.
+  Optional<Derivation> suspected(Source source) {
+    return results.isSpared(source.version()) || source.content().sizeBytes() == 0
+        ? Optional.empty()
+        : suspected(source, identicalContent.as(source.content()), false)
+            .map(it -> it.atBest(DerivationDistance.UNTRACED));
+  }
+
+  private Optional<Derivation> suspected(
+      Source version, Optional<TracedVersion> equal, boolean exists) {
+    Optional<Source> result = origins.result(version);
+    if (result.isPresent()) {
+      return ofResult(
+          result.get(),
+          equal,
+          origins.exists(result.get()) || (exists && version.producer().isPresent()));
+    }
+    boolean derived = origins.mayBeDerived(version.content());
+    return Derivation.closest(
+            equal
+                .filter(other -> derived || isDistinctive(other))
+                .map(DerivationClassifier::equalTo),
+            results.ofGoneContent(version.content()))
+        .map(it -> it.atBest(derived ? DerivationDistance.UNTRACED : DerivationDistance.POSSIBLE));
+  }
+
+  /// Returns the suspicion about a job result, which is normally classified by its own inputs.
+  /// Doubt remains if it is unknown which of the job's outputs it is, or if a traced upload may
+  /// have been a downloaded copy of it.
+  private Optional<Derivation> ofResult(
+      Source result, Optional<TracedVersion> equal, boolean exists) {
+    JobId job = result.producer().orElseThrow();
+    boolean original =
+        exists && JobVersions.isDerived(JobVersions.resultVersionId(job), result.version());
+    boolean marked = result.mark().isPresent();
+    Optional<Derivation> sameOutput =
+        Derivation.closest(
+            original
+                ? Optional.empty()
+                : results.sameOutput(result).map(DerivationClassifier::equalTo),
+            marked ? results.ofGoneResult(result) : Optional.empty());
+    Optional<Derivation> doubt =
+        Derivation.closest(
+            equal
+                .filter(other ->
+                    origins
+                        .producer(other)
+                        .map(producer -> producer.equals(job) && !marked && !original)
+                        .orElse(
+                            results.has(other.id())
+                                && other.lead().group().within(DerivationDistance.MIXED)))
+                .map(DerivationClassifier::equalTo),
+            results.ofGoneResult(result.beforeFormat11()),
+            marked || exists
+                ? Optional.empty()
+                : results
+                    .job(job)
+                    .map(TracedJob::closest)
+                    .map(it -> it.because("an unknown output of a job that read " + it.reason())));
+    return Derivation.closest(
+        sameOutput.map(it -> it.atBest(DerivationDistance.POSSIBLE)),
+        doubt.map(it -> it.atBest(DerivationDistance.UNTRACED)));
+  }
+
+  private boolean isDistinctive(TracedVersion version) {
+    return version.content().sizeBytes()
+        >= (version.producer().isPresent() || origins.mayBeDerived(version.content())
+            ? DISTINCTIVE_RESULT_BYTES
+            : 1);
+  }
+
+  private static Derivation equalTo(TracedVersion other) {
+    return other.derivationTo("stored separately, with the bytes of ");
+  }
+}

@@ -1,0 +1,27 @@
+package dev.millrace.erase;
+
+import dev.millrace.client.operation.EraseOperations.Group;
+
+/// How closely something is related to the files being erased, from closest to most distant. The
+/// first three constants correspond to the [Group]s.
+enum DerivationDistance {
+  OWN,
+  MIXED,
+  POSSIBLE,
+
+  /// The item could equally come from another file. It is reported, but never destroyed.
+  UNTRACED;
+
+  boolean within(DerivationDistance limit) {
+    return compareTo(limit) <= 0;
+  }
+
+  boolean within(Group limit) {
+    return this != UNTRACED && listed().within(limit);
+  }
+
+  /// Returns the group under which items are listed. [#UNTRACED] has none.
+  Group listed() {
+    return Group.valueOf(name());
+  }
+}

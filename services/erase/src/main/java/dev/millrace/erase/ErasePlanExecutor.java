@@ -1,0 +1,135 @@
+package dev.millrace.erase;
+
+import static dev.millrace.records.UncheckedVersionLookup.unlessMissing;
+
+import dev.millrace.analyses.FileAnalyses;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.IdSource;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.SourceRecords;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.UncheckedVersionLookup;
+import dev.millrace.sharing.FileLinks;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// Executes an [ErasePlan] in the catalog. Every step is idempotent. Thread-safe.
+record ErasePlanExecutor(Catalog catalog, IdSource ids) {
+  /// The number of concurrent changes. Concurrent changes share one catalog commit.
+  private static final int AT_ONCE = 32;
+
+  /// Executes the plan. Links and jobs come first, so that the data can't spread any further.
+  void run(ErasePlan plan) {
+    var links = new FileLinks(catalog);
+    plan.links().forEach(link -> links.revoke(link.id()));
+    links.forgetSenders(plan.versions().stream().map(TracedVersion::ref));
+    each(plan.jobs().stream(), job -> catalog.execute(new CatalogCommand.RedactJob(job.id())));
+    plan.analyses().forEach(one -> new FileAnalyses(catalog).forget(one.result(), one.job()));
+    each(
+        plan.versions().stream()
+            .collect(Collectors.groupingBy(TracedVersion::name))
+            .values()
+            .stream(),
+        this::destroy);
+  }
+
+  /// @param toDestroy versions that all have the same key
+  private void destroy(List<TracedVersion> toDestroy) {
+    BucketName bucket = toDestroy.getFirst().bucket();
+    ObjectKey key = toDestroy.getFirst().key();
+    Set<VersionId> versions = toDestroy.stream().map(TracedVersion::id).collect(Collectors.toSet());
+    List<Listed> history = new UncheckedVersionLookup(catalog).history(bucket, key);
+    List<Listed> staying = history.stream().filter(it -> !versions.contains(it.version())).toList();
+    if (wouldSurface(bucket, staying)) {
+      var marker =
+          new CatalogCommand.AddDeleteMarker(bucket, key, new VersionId(ids.timeOrdered()));
+      unlessOvertaken(
+          new CatalogCommand.IfCurrent<>(
+              bucket, key, Optional.of(history.getFirst().version()), marker));
+    }
+    history.reversed().stream()
+        .filter(it -> versions.contains(it.version()))
+        .forEach(
+            it -> unlessOvertaken(new CatalogCommand.DestroyVersion(bucket, key, it.version())));
+    if (!staying.isEmpty()) {
+      removeLoneMarkers(bucket, key);
+    }
+  }
+
+  /// Returns whether an older version would become current and should be hidden by a delete marker.
+  /// It can't be hidden if the marker would replace a version that must stay.
+  private boolean wouldSurface(BucketName bucket, List<Listed> staying) {
+    return !staying.isEmpty()
+        && !staying.getFirst().current()
+        && !staying.getFirst().deleteMarker()
+        && !(staying.stream().anyMatch(Listed::nullVersion)
+            && catalog.query(new CatalogQuery.GetBucket(bucket)).settings().replaces());
+  }
+
+  /// Removes the keys in a scope that have only delete markers left.
+  void removeLoneMarkers(KeyScope scope) {
+    each(
+        new UncheckedVersionLookup(catalog)
+            .list(scope, true, Optional.empty())
+            .filter(it -> it.current() && it.deleteMarker()),
+        marker -> removeLoneMarkers(scope.bucket(), marker.key()));
+  }
+
+  private void removeLoneMarkers(BucketName bucket, ObjectKey key) {
+    List<Listed> history = new UncheckedVersionLookup(catalog).history(bucket, key);
+    if (history.stream().allMatch(Listed::deleteMarker)) {
+      history.forEach(marker ->
+          unlessOvertaken(new CatalogCommand.DestroyVersion(bucket, key, marker.version())));
+    }
+  }
+
+  /// Deletes the job records that nothing refers to. It starts with the newest, because jobs refer
+  /// to earlier jobs.
+  void forget(List<TracedJob> jobs) {
+    Set<JobId> copied = SourceRecords.copiedJobs(catalog::query);
+    for (JobId id :
+        jobs.stream()
+            .filter(
+                job -> job.whole().group() == DerivationDistance.OWN || !copied.contains(job.id()))
+            .map(TracedJob::id)
+            .sorted(Comparator.reverseOrder())
+            .toList()) {
+      if (catalog.query(new CatalogQuery.JobsInUse(List.of(id))).isEmpty()) {
+        unlessOvertaken(new CatalogCommand.ForgetJob(id));
+      }
+    }
+  }
+
+  /// Executes a command, ignoring failures due to a concurrent change or lock. The next trace shows
+  /// what happened to the item.
+  private void unlessOvertaken(CatalogCommand<?> command) {
+    Failures.tolerating(
+        ErrorCode.OBJECT_LOCKED, () -> unlessMissing(() -> catalog.execute(command)));
+  }
+
+  private static <T> void each(Stream<T> things, Consumer<T> action) {
+    things
+        .gather(
+            Gatherers.mapConcurrent(
+                AT_ONCE,
+                thing -> {
+                  action.accept(thing);
+                  return thing;
+                }))
+        .forEach(_ -> {});
+  }
+}

@@ -1,0 +1,84 @@
+package dev.millrace.erase;
+
+import dev.millrace.content.ContentStore;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.UncheckedVersionLookup;
+import dev.millrace.wire.crypto.MasterKeys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Finds everything derived from the files being erased. It repeatedly scans all versions and jobs
+/// until no tracing rule finds anything new. It therefore needs no index, and also works for data
+/// written by earlier releases. It changes nothing. Each instance is used once, by one thread.
+final class ErasureTrace {
+  private final Catalog catalog;
+  private final MasterKeys keys;
+  private final Optional<ContentStore> content;
+  private final ErasureScope scope;
+  private final TraceResults results;
+  private final CopyOrigins origins;
+  private final IdenticalContentFinder identicalContent;
+  private final List<KeyScope> unreadPrograms = new ArrayList<>();
+
+  /// @param content empty if file contents can't be read, as during a restore
+  /// @param mostVersions the limit above which the trace fails with `TOO_LARGE`
+  ErasureTrace(
+      Catalog catalog,
+      MasterKeys keys,
+      Optional<ContentStore> content,
+      ErasureScope scope,
+      int mostVersions) {
+    this.results = new TraceResults(mostVersions);
+    this.catalog = catalog;
+    this.keys = keys;
+    this.content = content;
+    this.scope = scope;
+    this.origins = new CopyOrigins(catalog);
+    this.identicalContent =
+        new IdenticalContentFinder(new UncheckedVersionLookup(catalog), content, results);
+  }
+
+  /// Returns the findings, to which the caller may add what it already knows before [#run].
+  TraceResults results() {
+    return results;
+  }
+
+  CopyOrigins origins() {
+    return origins;
+  }
+
+  Stream<KeyScope> uncompared() {
+    return Stream.concat(identicalContent.unreadable().stream(), unreadPrograms.stream());
+  }
+
+  void run() {
+    var versions = new UncheckedVersionLookup(catalog);
+    var classifier = new DerivationClassifier(results, origins, identicalContent);
+    var copies = new CopyTrace(results, classifier);
+    List<RecordChange> folders =
+        content.stream()
+            .flatMap(bytes ->
+                new ShippedFolders(catalog, bytes).missingSourceRecords(unreadPrograms::add))
+            .flatMap(List::stream)
+            .toList();
+    var renames = new RenameTrace(versions, scope, results);
+    do {
+      // Finish scanning first, because the other rules assume that a source not found here no
+      // longer exists.
+      do {
+        var _ = results.takeChange();
+        identicalContent.refresh();
+        new VersionScan(catalog, keys, scope, results, classifier).run();
+      } while (results.takeChange());
+      copies.run(catalog);
+      folders.forEach(record -> copies.follow(record.value().orElseThrow()));
+      new JobTrace(catalog, scope, results, classifier).run();
+      content.ifPresent(bytes -> new SummaryTrace(versions, bytes, results).run());
+      renames.run();
+    } while (results.takeChange());
+  }
+}

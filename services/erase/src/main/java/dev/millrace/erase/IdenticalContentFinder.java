@@ -1,0 +1,141 @@
+package dev.millrace.erase;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.content.ContentStore;
+import dev.millrace.files.copies.ContentDigests;
+import dev.millrace.model.ContentTag;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.records.UncheckedVersionLookup;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Finds a traced version that has the same content as another version. ETags decide most cases.
+/// The data is read only if the sizes are equal and one ETag isn't an MD5: first the start and the
+/// end, and then everything. Not thread-safe.
+final class IdenticalContentFinder {
+  private static final int MAX_DIGESTS = 100_000;
+  private static final int MAX_UNREADABLE = 100;
+
+  private record LookupKey(ContentTag content, boolean whole) {}
+
+  private final UncheckedVersionLookup versions;
+  private final Optional<ContentStore> content;
+  private final TraceResults results;
+  private final Map<LookupKey, Optional<String>> digests = new HashMap<>();
+  private final Set<ObjectRef> unreadable = new LinkedHashSet<>();
+  private final Map<Long, Map<Optional<String>, List<TracedVersion>>> bySizeAndEnds =
+      new HashMap<>();
+  private Map<Long, List<TracedVersion>> bySize = Map.of();
+  private Set<Long> opaqueSizes = Set.of();
+
+  IdenticalContentFinder(
+      UncheckedVersionLookup versions, Optional<ContentStore> content, TraceResults results) {
+    this.versions = versions;
+    this.content = content;
+    this.results = results;
+  }
+
+  /// Indexes the versions that have been traced since the last call.
+  void refresh() {
+    List<TracedVersion> traced =
+        content.isEmpty()
+            ? List.of()
+            : results.existing().stream()
+                .sorted(Comparator.comparing(it -> it.lead().group()))
+                .toList();
+    bySize = traced.stream().collect(Collectors.groupingBy(it -> it.content().sizeBytes()));
+    opaqueSizes =
+        traced.stream()
+            .map(TracedVersion::content)
+            .filter(ContentTag::opaque)
+            .map(ContentTag::sizeBytes)
+            .collect(Collectors.toSet());
+    bySizeAndEnds.clear();
+  }
+
+  /// Returns up to 100 files that have the same size as a traced file but couldn't be read.
+  Set<KeyScope> unreadable() {
+    return unreadable.stream()
+        .filter(ref -> ref.version().flatMap(results::derivation).isEmpty())
+        .map(ref -> KeyScope.of(ref.bucket(), ref.key()))
+        .collect(Collectors.toSet());
+  }
+
+  Optional<TracedVersion> as(StoredVersion version) {
+    ContentTag own = ContentTag.of(version);
+    Optional<TracedVersion> byEtag = results.withContent(own);
+    List<TracedVersion> sameSize = bySize.getOrDefault(own.sizeBytes(), List.of());
+    boolean comparable =
+        !own.opaque()
+            && !version.stored().details().encryption().byCustomer()
+            && !opaqueSizes.contains(own.sizeBytes());
+    if (sameSize.isEmpty()
+        || comparable
+        || byEtag.filter(it -> it.lead().group() == DerivationDistance.OWN).isPresent()) {
+      return byEtag;
+    }
+    ObjectRef ref = ObjectRef.of(version);
+    Optional<String> ends = digest(ref, own, false);
+    List<TracedVersion> alike =
+        bySizeAndEnds
+            .computeIfAbsent(
+                own.sizeBytes(),
+                _ ->
+                    sameSize.stream()
+                        .collect(
+                            Collectors.groupingBy(it -> digest(it.ref(), it.content(), false))))
+            .getOrDefault(ends, List.of());
+    return ends.isEmpty() || alike.isEmpty()
+        ? byEtag
+        : digest(ref, own, true).flatMap(md5 -> withMd5(alike, md5)).or(() -> byEtag);
+  }
+
+  /// Finds a traced version with the same content as a version that no longer exists.
+  Optional<TracedVersion> as(ContentTag gone) {
+    return results
+        .withContent(gone)
+        .or(() ->
+            gone.opaque() || !opaqueSizes.contains(gone.sizeBytes())
+                ? Optional.empty()
+                : withMd5(bySize.getOrDefault(gone.sizeBytes(), List.of()), gone.etag()));
+  }
+
+  private Optional<TracedVersion> withMd5(List<TracedVersion> traced, String md5) {
+    return traced.stream()
+        .filter(it -> digest(it.ref(), it.content(), true).equals(Optional.of(md5)))
+        .findFirst();
+  }
+
+  private Optional<String> digest(ObjectRef ref, ContentTag of, boolean whole) {
+    if (digests.size() > MAX_DIGESTS) {
+      digests.clear();
+    }
+    return digests.computeIfAbsent(new LookupKey(of, whole), _ -> read(ref, whole));
+  }
+
+  private Optional<String> read(ObjectRef ref, boolean whole) {
+    Optional<StoredVersion> version = versions.find(ref);
+    ContentStore store = content.orElseThrow();
+    try {
+      return version.map(
+          it -> whole ? ContentDigests.ofWhole(store, it) : ContentDigests.ofEnds(store, it));
+    } catch (MillraceException e) {
+      if (e.code() == ErrorCode.INTERRUPTED) {
+        throw e;
+      }
+      if (unreadable.size() < MAX_UNREADABLE) {
+        unreadable.add(ref);
+      }
+      return Optional.empty();
+    }
+  }
+}

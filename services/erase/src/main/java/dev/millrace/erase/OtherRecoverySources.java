@@ -1,0 +1,98 @@
+package dev.millrace.erase;
+
+import static dev.millrace.records.UncheckedVersionLookup.unlessMissing;
+
+import dev.millrace.client.operation.EraseOperations.Group;
+import dev.millrace.client.operation.EraseOperations.Item;
+import dev.millrace.model.EachNames;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.JobState;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.MoveRecord;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.UncheckedVersionLookup;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Finds places from which erased data could be recovered, although they aren't versions derived
+/// from the named files.
+record OtherRecoverySources(Catalog catalog, Eraser.Round round) {
+  /// Returns the inputs that are the sole source of a named file, from which a rule could
+  /// regenerate it. They are never destroyed, because erasing a folder of results would otherwise
+  /// destroy all the recordings too.
+  Stream<Item> inputs() {
+    TraceResults results = round.trace().results();
+    return results.existing().stream()
+        .filter(
+            it -> it.producer().isPresent() && round.named().names(it.name(), it.createdMillis()))
+        .collect(Collectors.groupingBy(it -> it.producer().orElseThrow()))
+        .entrySet()
+        .stream()
+        .flatMap(made ->
+            unlessMissing(() -> catalog.query(new CatalogQuery.GetJob(made.getKey()))).stream()
+                .flatMap(job -> inputs(job.spec(), made.getValue())))
+        .map(input -> MoveRecord.present(catalog::query, input))
+        .distinct()
+        .flatMap(input -> new UncheckedVersionLookup(catalog).find(input).stream())
+        .filter(input -> !results.has(input.id()))
+        .map(input ->
+            new Item(
+                Item.INPUT,
+                KeyScope.of(input.bucket(), input.key()).toString(),
+                Optional.of(input.id()),
+                input.sizeBytes(),
+                Group.POSSIBLE,
+                "a job has made a named file from it, and can do so again"));
+  }
+
+  private Stream<ObjectRef> inputs(JobSpec spec, List<TracedVersion> results) {
+    int size = spec.program().settings().companions().groupSize();
+    if (spec.inputs().size() <= size) {
+      return spec.inputs().stream();
+    }
+    Map<String, List<ObjectRef>> byOutput = new HashMap<>();
+    for (int i = 0; spec.program().settings().each() && i < spec.inputs().size(); i += size) {
+      byOutput.put(
+          EachNames.output(spec.program(), spec.labels().get(i)),
+          spec.inputs().subList(i, i + size));
+    }
+    String folder = spec.outputKey() + "/";
+    return results.stream()
+        .map(result -> FormerNames.first(catalog, result.name(), result.id()).path())
+        .filter(key -> key.startsWith(folder))
+        .flatMap(key ->
+            EachNames.outputOf(key.substring(folder.length()), byOutput.keySet(), spec.program())
+                .stream())
+        .flatMap(output -> byOutput.getOrDefault(output, List.of()).stream());
+  }
+
+  /// Returns the mixed results that are no longer in the store but may still be in a backup.
+  Stream<Item> mixedInSnapshots() {
+    Set<JobId> present =
+        round.trace().results().existing().stream()
+            .flatMap(version -> version.producer().stream())
+            .collect(Collectors.toSet());
+    return round.plan().jobs().stream()
+        .filter(job -> job.outputs().isEmpty() && !present.contains(job.id()))
+        .filter(job -> !job.whole().group().within(round.named().order().upTo()))
+        .flatMap(traced ->
+            unlessMissing(() -> catalog.query(new CatalogQuery.GetJob(traced.id()))).stream()
+                .filter(job -> job.state() == JobState.SUCCEEDED && job.reusedFrom().isEmpty())
+                .map(job ->
+                    new Item(
+                        "result",
+                        job.spec().outputBucket() + "/" + job.spec().outputKey(),
+                        Optional.empty(),
+                        0,
+                        Group.MIXED,
+                        "only in backups, if at all: made from " + traced.whole().reason())));
+  }
+}

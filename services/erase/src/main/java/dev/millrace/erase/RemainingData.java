@@ -1,0 +1,105 @@
+package dev.millrace.erase;
+
+import dev.millrace.base.Limits;
+import dev.millrace.client.operation.EraseOperations.Remain;
+import dev.millrace.model.ObjectLock;
+import dev.millrace.monitoring.backup.BackupWithErasedData;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Lists the data that an erasure can't remove, and how long it will remain.
+final class RemainingData {
+  /// Catalog snapshots go back seven days, and are created and removed once a day.
+  private static final Duration CATALOG_COPIES = Duration.ofDays(10);
+
+  /// Longer than the time for which a reader that reads in parts pins a version, plus the garbage
+  /// collector's grace period.
+  private static final Duration CHUNKS = Duration.ofMinutes(15);
+
+  /// Two cleanup periods, plus one for cancelled commands to exit.
+  private static final Duration WORKER_COPIES = Limits.WORKER_COPIES_PERIOD.multipliedBy(3);
+
+  private RemainingData() {}
+
+  static List<Remain> of(EraseParts parts, Eraser.Round round) {
+    long now = parts.clock().currentMillis();
+    TraceResults results = round.trace().results();
+    List<Remain> remains = new ArrayList<>();
+    round.plan().locked().forEach(version -> remains.add(locked(version, results.lockOf(version))));
+    results.existing().stream()
+        .filter(TracedVersion::untraced)
+        .map(RemainingData::untraced)
+        .forEach(remains::add);
+    results
+        .sparedNames()
+        .forEach(name ->
+            remains.add(new Remain("excepted", name + ", which was left out", Optional.empty())));
+    if (round.named().former().anyMovedAway()) {
+      remains.add(
+          new Remain(
+              "moved",
+              "the files that were moved away from this name; erase them by their current names if you mean them too",
+              Optional.empty()));
+    }
+    round
+        .trace()
+        .uncompared()
+        .forEach(name ->
+            remains.add(
+                new Remain(
+                    "uncompared",
+                    name + ", which may hold one of the files, and can't be read to compare it",
+                    Optional.empty())));
+    remains.add(
+        new Remain(
+            "disks",
+            "encrypted chunks that no file refers to; they remain longer if their disk is absent, or while a download or backup is running",
+            Optional.of(now + CHUNKS.toMillis())));
+    remains.add(
+        new Remain(
+            "workers",
+            "unencrypted copies of environments and of --ship and --with files on workers; if a worker was killed, they remain until it restarts, and so do container images on a stopped worker",
+            Optional.of(now + WORKER_COPIES.toMillis())));
+    remains.add(
+        new Remain(
+            "catalog",
+            "snapshots of the catalog, with names, messages of jobs, and encrypted files of up to 4 KiB; a restore does not bring them back",
+            Optional.of(now + CATALOG_COPIES.toMillis())));
+    BackupWithErasedData.of(parts.catalog(), now).forEach(target -> remains.add(backup(target)));
+    remains.add(
+        new Remain(
+            "audit",
+            "file names, which remain permanently in the audit log, and in job records as long as those jobs have other results",
+            Optional.empty()));
+    return remains;
+  }
+
+  private static Remain untraced(TracedVersion version) {
+    return new Remain(
+        "untraced",
+        "%s, which may come from these files or from another (%s); erase it by its own name if it belongs to them"
+            .formatted(version.ref(), version.lead().reason()),
+        Optional.empty());
+  }
+
+  private static Remain backup(BackupWithErasedData erasedData) {
+    return new Remain(
+        "backup",
+        "the snapshots in %s, from which the files can be restored until the next backup to it or until its object lock expires, and which hold their encrypted data until they are pruned"
+            .formatted(erasedData.target()),
+        erasedData.untilMillis());
+  }
+
+  private static Remain locked(TracedVersion version, ObjectLock lock) {
+    return new Remain(
+        "locked",
+        version.ref()
+            + (lock.legalHold() ? ", which is locked by a legal hold" : ", which is locked")
+            + "; erase again when the lock has expired",
+        lock.legalHold()
+            ? Optional.empty()
+            : lock.retention().map(ObjectLock.Retention::untilMillis));
+  }
+}

@@ -1,0 +1,263 @@
+package dev.millrace.erase;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.EraseOperations.Group;
+import dev.millrace.model.ContentTag;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectLock;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.SourceRecords.Source;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Everything that an [ErasureTrace] has found so far. A finding can only move to a closer group,
+/// which guarantees that the trace terminates. Not thread-safe.
+final class TraceResults {
+  /// Identifies a job output. A version shares this identity with its copies, but not with an equal
+  /// output for a different input.
+  private record ProducedContent(
+      ContentTag content, Optional<JobId> producer, Optional<Integer> mark) {
+    static ProducedContent of(Source source) {
+      return new ProducedContent(source.content(), source.producer(), source.mark());
+    }
+  }
+
+  private final int mostVersions;
+
+  private final Map<VersionId, TracedVersion> versions = new LinkedHashMap<>();
+  private final Map<String, TracedVersion> byStorage = new HashMap<>();
+  private final Map<ContentTag, TracedVersion> byContent = new HashMap<>();
+
+  /// The locks of the versions that exist.
+  private final Map<VersionId, ObjectLock> locks = new HashMap<>();
+
+  /// The derivations of versions that are known only by id, and may no longer exist.
+  private final Map<VersionId, Derivation> expected = new HashMap<>();
+
+  private final Map<ContentTag, Derivation> goneContents = new HashMap<>();
+  private final Map<ProducedContent, Derivation> gone = new HashMap<>();
+  private final Map<StoredDataId, Derivation> byBytes = new HashMap<>();
+  private final Map<ProducedContent, TracedVersion> outputs = new HashMap<>();
+  private final Map<VersionId, KeyScope> spared = new HashMap<>();
+
+  /// The traced jobs, keyed by the id family of the versions that they write.
+  private final Map<Id128, TracedJob> jobs = new LinkedHashMap<>();
+
+  /// The producers and contents of the found versions, including spared ones, that exist outside
+  /// the system buckets.
+  private final Set<ProducedContent> present = new HashSet<>();
+
+  private boolean changed;
+
+  TraceResults(int mostVersions) {
+    this.mostVersions = mostVersions;
+  }
+
+  /// Returns whether anything that could lead to more versions was found since the last call, and
+  /// resets the flag.
+  boolean takeChange() {
+    boolean was = changed;
+    changed = false;
+    return was;
+  }
+
+  void add(TracedVersion version) {
+    // The version may have been moved since an earlier erasure found it.
+    versions.merge(version.id(), version, (old, found) -> found.with(closer(old, found).lead()));
+    TracedVersion before = byStorage.get(version.storage());
+    changed |= !byStorage.merge(version.storage(), version, TraceResults::closer).equals(before);
+    byContent.merge(version.content(), version, TraceResults::closer);
+    if (versions.size() > mostVersions) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE,
+          "erase: it affects more than %s versions: erase the folders inside one by one, or leave common files out with --except"
+              .formatted(mostVersions));
+    }
+  }
+
+  private static TracedVersion closer(TracedVersion first, TracedVersion second) {
+    return first.lead().group().within(second.lead().group()) ? first : second;
+  }
+
+  void add(TracedJob job) {
+    changed |=
+        !job.equals(jobs.put(JobVersions.family(JobVersions.resultVersionId(job.id())), job));
+  }
+
+  /// Adds a version that exists.
+  void add(TracedVersion traced, StoredVersion version) {
+    add(traced);
+    Source source = Source.of(version);
+    share(source, traced.derivationTo(""));
+    ProducedContent producedContent = ProducedContent.of(source);
+    if (producedContent.mark.isPresent()) {
+      outputs.merge(producedContent, traced, TraceResults::closer);
+    }
+    locks.put(version.id(), version.stored().details().lock());
+    notePresent(version);
+  }
+
+  void spare(StoredVersion version) {
+    spared.put(version.id(), KeyScope.of(version.bucket(), version.key()));
+    notePresent(version);
+  }
+
+  private void notePresent(StoredVersion version) {
+    if (!version.bucket().system() && version.sizeBytes() > 0) {
+      Source source = Source.of(version);
+      present.addAll(
+          List.of(ProducedContent.of(source), ProducedContent.of(source.beforeFormat11())));
+    }
+  }
+
+  /// Whether a version was found that could be a copy of this one.
+  boolean hasTwin(Source source) {
+    return present.contains(ProducedContent.of(source));
+  }
+
+  /// Returns a traced output with the same content that the same job produced for the same input.
+  Optional<TracedVersion> sameOutput(Source source) {
+    return Optional.ofNullable(outputs.get(ProducedContent.of(source)));
+  }
+
+  /// Whether a version exists and was found, spared or not.
+  boolean has(VersionId id) {
+    return locks.containsKey(id) || spared.containsKey(id);
+  }
+
+  void expect(VersionId id, Derivation derivation) {
+    if (!spared.containsKey(id)
+        && derivation(id).filter(known -> known.group().within(derivation.group())).isEmpty()) {
+      expected.put(id, derivation);
+      changed = true;
+    }
+  }
+
+  /// Records the derivation of a version that may not have been found yet, and of the copies that
+  /// share its chunks.
+  void expect(Source version, Derivation derivation) {
+    expect(version.version(), derivation);
+    if (!isSpared(version.version())) {
+      share(version, derivation);
+    }
+  }
+
+  private void share(Source version, Derivation derivation) {
+    StoredDataId.of(version).ifPresent(dataId -> improve(byBytes, dataId, derivation));
+  }
+
+  private <K> boolean improve(Map<K, Derivation> known, K key, Derivation derivation) {
+    Derivation before = known.get(key);
+    boolean closer = !known.merge(key, derivation, Derivation::closer).equals(before);
+    changed |= closer;
+    return closer;
+  }
+
+  /// Returns the derivation of another version with the same [StoredDataId]. The reason describes
+  /// that other version.
+  Optional<Derivation> sharing(Source version) {
+    return StoredDataId.of(version).map(byBytes::get);
+  }
+
+  /// Records the content of a version that may no longer exist, in which case only the content can
+  /// identify its copies.
+  ///
+  /// @return true if no scan has looked for this content yet
+  boolean expectContent(Source source, Derivation own) {
+    ContentTag content = source.content();
+    if (content.sizeBytes() == 0 || withContent(content).filter(it -> !it.untraced()).isPresent()) {
+      return false;
+    }
+    Derivation derivation =
+        own.atBest(DerivationDistance.POSSIBLE).because("has the bytes of " + own.reason());
+    goneContents.merge(content, derivation, Derivation::closer);
+    return improve(gone, ProducedContent.of(source), derivation);
+  }
+
+  Optional<Derivation> derivation(VersionId id) {
+    return isSpared(id)
+        ? Optional.empty()
+        : Stream.concat(
+                Stream.ofNullable(versions.get(id)).map(TracedVersion::lead),
+                Stream.ofNullable(expected.get(id)))
+            .reduce(Derivation::closer);
+  }
+
+  /// Returns the derivation of a version, with the version's name as the reason.
+  Optional<Derivation> named(VersionId id) {
+    return derivation(id)
+        .map(derivation ->
+            derivation.because(
+                Optional.ofNullable(versions.get(id))
+                    .map(it -> it.name().toString())
+                    .orElse("version " + id)));
+  }
+
+  boolean isSpared(VersionId id) {
+    return spared.containsKey(id);
+  }
+
+  Optional<TracedVersion> withStorage(String storage) {
+    return Optional.ofNullable(byStorage.get(storage));
+  }
+
+  Optional<TracedVersion> withContent(ContentTag content) {
+    return Optional.ofNullable(byContent.get(content));
+  }
+
+  Optional<Derivation> ofGoneContent(ContentTag content) {
+    return Optional.ofNullable(goneContents.get(content));
+  }
+
+  Optional<Derivation> ofGoneResult(Source result) {
+    return Optional.ofNullable(gone.get(ProducedContent.of(result)));
+  }
+
+  /// Returns the versions, up to a group, that are now only mentioned in records but may still
+  /// exist in a backup.
+  Stream<VersionId> gone(Group upTo) {
+    return expected.entrySet().stream()
+        .filter(it -> it.getValue().group().within(upTo) && !has(it.getKey()))
+        .map(Map.Entry::getKey);
+  }
+
+  Optional<TracedJob> job(JobId id) {
+    return writerOf(JobVersions.resultVersionId(id));
+  }
+
+  Optional<TracedJob> writerOf(VersionId version) {
+    return Optional.ofNullable(jobs.get(JobVersions.family(version)));
+  }
+
+  List<TracedJob> jobs() {
+    return List.copyOf(jobs.values());
+  }
+
+  /// The versions that exist, and are not spared.
+  List<TracedVersion> existing() {
+    return versions.values().stream().filter(it -> locks.containsKey(it.id())).toList();
+  }
+
+  ObjectLock lockOf(TracedVersion version) {
+    return locks.getOrDefault(version.id(), ObjectLock.NONE);
+  }
+
+  Set<VersionId> sparedVersions() {
+    return spared.keySet();
+  }
+
+  List<KeyScope> sparedNames() {
+    return spared.values().stream().distinct().toList();
+  }
+}

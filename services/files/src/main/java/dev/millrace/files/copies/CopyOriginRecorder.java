@@ -1,0 +1,99 @@
+package dev.millrace.files.copies;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.EraseOperations;
+import dev.millrace.client.operation.MoveOperations;
+import dev.millrace.content.ContentStore;
+import dev.millrace.content.CopySources;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ContentTag;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.SourceRecords;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Handlers;
+import dev.millrace.records.Records;
+import dev.millrace.records.UncheckedVersionLookup;
+import dev.millrace.rights.guard.Guard;
+import dev.millrace.wire.FeatureFormat;
+import java.util.List;
+import java.util.Optional;
+
+/// Implements [MoveOperations#NOTE_COPY] and [EraseOperations#NOTE_ROWS], with which clients report
+/// where a copy or a table of rows came from, so that an erasure can trace it. Thread-safe.
+public record CopyOriginRecorder(Catalog catalog, ContentStore content, Guard rights) {
+  private static final int MAX_CANDIDATES = 16;
+
+  public void addTo(Handlers handlers) {
+    handlers.addAction(MoveOperations.NOTE_COPY, this::note);
+    handlers.addAction(EraseOperations.NOTE_ROWS, this::noteRows);
+  }
+
+  private void noteRows(Caller caller, EraseOperations.RowTable table) {
+    JobInfo job = rights.jobs(caller).progress(table.job()).job();
+    if (!job.spec().program().settings().rows()
+        || table.sizeBytes() <= 0
+        || !table.md5().matches("[0-9a-f]{32}")) {
+      throw MillraceException.invalid(
+          "table: the job has no rows, or the size or the MD5 is not valid: correct the request");
+    }
+    Optional<StoredVersion> stored = table.stored().flatMap(ref -> read(caller, ref));
+    var records = new Records(catalog);
+    if (records.inForce(FeatureFormat.RELEASE_05)
+        && CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_JOB, job.id() + "/")
+            .allMatch(it -> SourceRecords.table(it).isEmpty())) {
+      records.change(
+          SourceRecords.ofTable(
+              job.id(),
+              stored
+                  .map(it -> KeyScope.of(it.bucket(), it.key()))
+                  .orElse(new KeyScope(BucketName.INPUTS, "rows")),
+              stored
+                  .map(SourceRecords.Source::of)
+                  .orElse(
+                      SourceRecords.Source.local(new ContentTag(table.sizeBytes(), table.md5())))));
+    }
+  }
+
+  private void note(Caller caller, MoveOperations.Copied request) {
+    if (request.candidates().size() > MAX_CANDIDATES) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE, "candidates: more than " + MAX_CANDIDATES + ": send fewer");
+    }
+    rights.require(caller, Right.WRITE, request.copy().bucket(), request.copy().key().value());
+    read(caller, request.copy())
+        .ifPresent(copy ->
+            request.candidates().stream()
+                .flatMap(ref -> read(caller, ref).stream())
+                .filter(source -> isCopy(copy, source))
+                .findFirst()
+                .ifPresent(source ->
+                    CopySources.note(
+                        catalog,
+                        copy.id(),
+                        copy.stored(),
+                        List.of(SourceRecords.Source.of(source)))));
+  }
+
+  private Optional<StoredVersion> read(Caller caller, ObjectRef ref) {
+    rights.require(caller, Right.READ, ref.bucket(), ref.key().value());
+    return new UncheckedVersionLookup(catalog).find(ref);
+  }
+
+  /// Checks that one version is a copy of another. A source without an MD5 is compared only at its
+  /// start and end, because a client is waiting.
+  private boolean isCopy(StoredVersion copy, StoredVersion source) {
+    if (copy.sizeBytes() != source.sizeBytes() || copy.sequence() <= source.sequence()) {
+      return false;
+    }
+    return ContentTag.of(source).opaque()
+        ? ContentDigests.ofEnds(content, source).equals(ContentDigests.ofEnds(content, copy))
+        : source.etag().equals(copy.etag());
+  }
+}

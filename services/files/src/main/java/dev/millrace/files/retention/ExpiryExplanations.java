@@ -1,0 +1,133 @@
+package dev.millrace.files.retention;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Text;
+import dev.millrace.client.LifecycleRule;
+import dev.millrace.client.operation.RetentionOperations.LifecycleDeletion;
+import dev.millrace.client.operation.RetentionOperations.LifecycleLimit;
+import dev.millrace.model.ObjectLock;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Builds the messages that explain to users when and why a version expires.
+final class ExpiryExplanations {
+  private static final List<Map.Entry<String, Long>> UNITS =
+      List.of(
+          Map.entry("day", 86_400_000L),
+          Map.entry("hour", 3_600_000L),
+          Map.entry("minute", 60_000L),
+          Map.entry("second", 1_000L),
+          Map.entry("millisecond", 1L));
+
+  private ExpiryExplanations() {}
+
+  /// @param old whether the version was replaced or deleted
+  /// @param replaceable whether a put or a delete of its key destroys the version at once
+  static String of(
+      StoredKeepRule rule,
+      boolean old,
+      boolean replaceable,
+      Optional<Long> end,
+      long periodMillis) {
+    if (!replaceable) {
+      return byRule(rule, old, end, periodMillis);
+    }
+    return (end.isEmpty() ? "it stays" : byRule(rule, old, end, periodMillis) + "; but only")
+        + " until its key is written or deleted, because its bucket keeps no old versions";
+  }
+
+  static String of(ObjectLock lock) {
+    return lock.legalHold()
+        ? "a legal hold protects it until the hold is removed"
+        : "an object lock keeps it until "
+            + Instant.ofEpochMilli(lock.retention().orElseThrow().untilMillis());
+  }
+
+  static String of(LifecycleDeletion deletion) {
+    return name(deletion.rule())
+        + (deletion.toTrash() ? " then moves it to the trash" : " then deletes it permanently");
+  }
+
+  static String name(String lifecycleRule) {
+    return "lifecycle rule '" + Text.printable(lifecycleRule) + "'";
+  }
+
+  /// Describes how long a lifecycle rule keeps current versions and old ones.
+  ///
+  /// @param detailed whether to include the rule's ID and filter
+  static Stream<LifecycleLimit> limits(LifecycleRule rule, boolean detailed) {
+    LifecycleRule.Filter filter = rule.filter();
+    List<String> parts = new ArrayList<>(List.of(name(rule.id())));
+    filter
+        .prefix()
+        .filter(it -> !it.isEmpty())
+        .ifPresent(it -> parts.add("prefix " + Text.printable(it)));
+    filter.tags().forEach(it -> parts.add("tag " + Text.printable(it.key() + "=" + it.value())));
+    filter.largerThan().ifPresent(it -> parts.add("larger than " + ByteUnits.format(it)));
+    filter.smallerThan().ifPresent(it -> parts.add("smaller than " + ByteUnits.format(it)));
+    boolean all = parts.size() == 1;
+    String scope =
+        " (%s)"
+            .formatted(
+                detailed
+                    ? String.join(", ", parts)
+                    : "lifecycle rule" + (all ? "" : " for some files"));
+    Optional<LifecycleLimit> current =
+        rule.expiration()
+            .flatMap(it ->
+                it.days()
+                    .map(ExpiryExplanations::days)
+                    .or(() -> it.dateMillis().map(at -> "until " + Instant.ofEpochMilli(at))))
+            .map(time -> new LifecycleLimit(false, all, time + scope));
+    Optional<LifecycleLimit> old =
+        rule.noncurrent()
+            .map(it ->
+                days(it.days()) + it.keep().map(count -> ", except the newest " + count).orElse(""))
+            .map(time -> new LifecycleLimit(true, all, time + scope));
+    return Stream.concat(current.stream(), old.stream());
+  }
+
+  private static String days(long count) {
+    return time(count * LifecycleRule.DAY_MILLIS);
+  }
+
+  private static String byRule(
+      StoredKeepRule rule, boolean old, Optional<Long> end, long periodMillis) {
+    Optional<String> age = rule.oldVersionsMillis().map(ExpiryExplanations::time);
+    if (end.isEmpty()) {
+      return age.map(time ->
+              "the current version doesn't expire; it is kept for %s after it is replaced or deleted"
+                  .formatted(time))
+          .orElse("its bucket keeps every version");
+    }
+    String period = time(periodMillis);
+    String byRequests =
+        "kept for "
+            + period
+            + " per request, counted from its creation, and for at least "
+            + period;
+    Optional<String> byAge =
+        old
+            ? age.map(time -> "for " + time + " after it was replaced or deleted")
+            : Optional.empty();
+    String reason =
+        rule.byRequests()
+            ? byRequests + byAge.map(text -> "; and at least " + text).orElse("")
+            : "kept " + byAge.orElseThrow();
+    return end.get() == rule.notBeforeMillis()
+        ? reason + "; it is kept longer because the rule was set later"
+        : reason;
+  }
+
+  /// Writes a time in the largest unit that divides it: `7 days`.
+  static String time(long millis) {
+    Map.Entry<String, Long> unit =
+        UNITS.stream().filter(it -> millis % it.getValue() == 0).findFirst().orElseThrow();
+    long count = millis / unit.getValue();
+    return count + " " + unit.getKey() + (count == 1 ? "" : "s");
+  }
+}

@@ -1,0 +1,173 @@
+package dev.millrace.imports;
+
+import dev.millrace.base.ExternalSort;
+import dev.millrace.client.operation.ImportOperations.HistoryEntry;
+import dev.millrace.s3client.ListedVersion;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Compares the versions of one key at the source and in Millrace. Long histories are kept in
+/// temporary files. Not thread-safe.
+///
+/// The oldest source versions whose copies are already in the right order stay in place. Each later
+/// version is copied, or its existing copy is promoted, so the last step makes the correct version
+/// current.
+///
+/// A delete marker that wasn't imported can stand in for a source marker at the same position. This
+/// is needed because the same lifecycle rule adds markers on both sides, and because markers
+/// imported by release 0.2 have no origin.
+final class VersionHistoryDiff implements AutoCloseable {
+  /// A source version or delete marker, and its state in Millrace.
+  ///
+  /// @param place its position in the history, counted from the oldest
+  /// @param copy empty if the copy is missing or lost, or if another delete marker stands in for it
+  /// @param inPlace whether the target needs no change for it
+  record Step(long place, ListedVersion version, Optional<HistoryEntry> copy, boolean inPlace) {}
+
+  /// An imported version that no step uses.
+  ///
+  /// @param superseded whether its original still exists at the source, and has or will get another
+  ///   copy
+  record Surplus(HistoryEntry copy, boolean superseded) {}
+
+  /// @param depth 0 for the current version
+  /// @param standIns the number of delete markers directly above it that were not imported
+  record Copy(HistoryEntry entry, long depth, long standIns) {}
+
+  /// A version of the source, with its newest readable copy.
+  record Pair(long place, long fingerprint, ListedVersion version, Optional<Copy> copy) {}
+
+  private final ExternalSort<Step> steps = sort(Step.class, Step::place);
+  private final ExternalSort<Surplus> surplus = sort(Surplus.class, it -> it.copy().sequence());
+  private Optional<HistoryEntry> current = Optional.empty();
+  private long sourceCount;
+  private long targetCount;
+  private long oldestStandIns;
+  private boolean blocked;
+
+  /// Reads and compares both histories.
+  ///
+  /// @param source the source's entries, oldest first
+  /// @param target Millrace's entries, newest first
+  /// @param imported tests whether an entry was written by an import of this bucket
+  VersionHistoryDiff(
+      Stream<ListedVersion> source, Stream<HistoryEntry> target, Predicate<HistoryEntry> imported) {
+    try (var copies = sort(Copy.class, it -> CopyIds.fingerprint(it.entry().id()));
+        var originals = sort(Pair.class, Pair::fingerprint);
+        var pairs = sort(Pair.class, Pair::place)) {
+      source.forEachOrdered(it ->
+          originals.add(new Pair(sourceCount++, CopyIds.fingerprint(it), it, Optional.empty())));
+      target.forEachOrdered(entry -> {
+        current = current.or(() -> Optional.of(entry));
+        boolean copy = imported.test(entry);
+        if (copy) {
+          copies.add(new Copy(entry, targetCount, oldestStandIns));
+        }
+        oldestStandIns = !copy && entry.deleteMarker() ? oldestStandIns + 1 : 0;
+        targetCount++;
+      });
+      boolean anyCopy = copies.sorted().findAny().isPresent();
+      blocked =
+          sourceCount > 0
+              && current
+                  .filter(it -> !imported.test(it) && (anyCopy || !it.deleteMarker()))
+                  .isPresent();
+      join(originals.sorted().iterator(), copies.sorted().iterator(), pairs);
+      order(
+          pairs.sorted().iterator(),
+          current.filter(it -> it.deleteMarker() && !imported.test(it)).isPresent());
+    }
+  }
+
+  private static <T> ExternalSort<T> sort(Class<T> type, ToLongFunction<T> order) {
+    return new ExternalSort<>(Comparator.comparingLong(order), new JsonCodec<>(type));
+  }
+
+  private void join(Iterator<Pair> originals, Iterator<Copy> copies, ExternalSort<Pair> pairs) {
+    Copy copy = next(copies);
+    while (originals.hasNext()) {
+      Pair original = originals.next();
+      Optional<Copy> found = Optional.empty();
+      for (;
+          copy != null && CopyIds.fingerprint(copy.entry().id()) <= original.fingerprint();
+          copy = next(copies)) {
+        boolean same = CopyIds.fingerprint(copy.entry().id()) == original.fingerprint();
+        if (same && found.isEmpty() && !copy.entry().lost()) {
+          found = Optional.of(copy);
+        } else {
+          surplus.add(new Surplus(copy.entry(), same));
+        }
+      }
+      pairs.add(new Pair(original.place(), original.fingerprint(), original.version(), found));
+    }
+    for (; copy != null; copy = next(copies)) {
+      surplus.add(new Surplus(copy.entry(), false));
+    }
+  }
+
+  private static @Nullable Copy next(Iterator<Copy> copies) {
+    return copies.hasNext() ? copies.next() : null;
+  }
+
+  private void order(Iterator<Pair> pairs, boolean deletedHere) {
+    long depth = targetCount;
+    long standIns = oldestStandIns;
+    boolean inPlace = true;
+    while (pairs.hasNext()) {
+      Pair pair = pairs.next();
+      if (pair.copy().isPresent()) {
+        inPlace &= pair.copy().get().depth() < depth;
+        depth = pair.copy().get().depth();
+        standIns = pair.copy().get().standIns();
+      } else if (pair.version().deleteMarker() && !pairs.hasNext() && deletedHere && depth > 0) {
+        depth = 0;
+        blocked = false;
+      } else if (pair.version().deleteMarker() && standIns > 0) {
+        standIns--;
+        depth--;
+        blocked &= depth > 0;
+      } else {
+        inPlace = false;
+        standIns = 0;
+      }
+      inPlace &= pairs.hasNext() || depth == 0;
+      steps.add(new Step(pair.place(), pair.version(), pair.copy().map(Copy::entry), inPlace));
+    }
+  }
+
+  /// The newest version or delete marker of the target.
+  Optional<HistoryEntry> current() {
+    return current;
+  }
+
+  /// Whether the source has the key.
+  boolean atSource() {
+    return sourceCount > 0;
+  }
+
+  /// Whether the steps would undo what someone has written or deleted in Millrace.
+  boolean blocked() {
+    return blocked;
+  }
+
+  /// Returns the steps, oldest first.
+  Stream<Step> steps() {
+    return steps.sorted();
+  }
+
+  /// Returns the surplus copies, oldest first.
+  Stream<Surplus> surplus() {
+    return surplus.sorted();
+  }
+
+  @Override
+  public void close() {
+    steps.close();
+    surplus.close();
+  }
+}

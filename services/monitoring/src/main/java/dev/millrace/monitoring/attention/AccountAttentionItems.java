@@ -1,0 +1,236 @@
+package dev.millrace.monitoring.attention;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.Text;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.AttentionOperations.Item;
+import dev.millrace.client.operation.AttentionOperations.Topic;
+import dev.millrace.client.operation.LinkOperations;
+import dev.millrace.client.operation.LinkOperations.Link;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.RuleOperations;
+import dev.millrace.client.operation.RuleOperations.RuleStatus;
+import dev.millrace.model.JobFilter;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobState;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.records.Handlers;
+import dev.millrace.rights.guard.Guard;
+import dev.millrace.rules.RuleRecords;
+import dev.millrace.sharing.Links;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Builds the attention items for one account's rules, jobs, shares and upload links. Items never
+/// quote an error message, which could name a file that the account may no longer read.
+/// Thread-safe.
+///
+/// An item id consists of a stem that identifies the subject, a dot, and a number that changes
+/// whenever there is something new to see.
+public record AccountAttentionItems(
+    Handlers handlers, RuleRecords ruleRecords, Guard guard, Links links, Clock clock) {
+  /// Failed jobs and shares are listed for this long.
+  private static final Duration RECENT = Duration.ofDays(30);
+
+  /// The number of recent jobs that are searched for failures.
+  private static final int SEARCHED_JOBS = 200;
+
+  private static final int NAME_CHARACTERS = 60;
+
+  /// Returns all items, including those marked as seen.
+  ///
+  /// @param marked the ids marked as seen, which show how many files of an upload link have been
+  ///   seen
+  List<Item> of(Caller caller, Set<String> marked) {
+    return Stream.of(
+            rules(caller), jobs(caller), shares(caller), uploads(caller, marked), fullLinks(caller))
+        .flatMap(items -> items)
+        .toList();
+  }
+
+  /// Returns an item id without its final number, or an empty string if the id has a different
+  /// form.
+  static String stem(String id) {
+    return id.matches("[\\w.-]{1,80}\\.\\d{1,18}") ? id.substring(0, id.lastIndexOf('.')) : "";
+  }
+
+  /// Describes an item for the audit log.
+  static String subject(Item item) {
+    return switch (item.topic()) {
+      case STOPPED_RULE -> "rule " + item.reference();
+      case FAILED_JOB -> "job " + item.reference();
+      default -> "link " + item.reference();
+    };
+  }
+
+  private Stream<Item> rules(Caller caller) {
+    List<Item> managed = managedRules(caller).toList();
+    return Stream.concat(
+        managed.stream(),
+        ruleRecords.blocked().stream()
+            .filter(
+                rule -> managed.stream().noneMatch(item -> item.reference().equals(rule.name())))
+            .flatMap(rule ->
+                Stream.of(rule.input(), rule.output())
+                    .flatMap(folder -> readableIn(caller, folder))
+                    .limit(1)
+                    .map(folder ->
+                        new Item(
+                            "rule-" + rule.name() + "." + rule.outcomes(),
+                            Topic.STOPPED_RULE,
+                            rule.name(),
+                            KeyPaths.name(folder.toString()),
+                            Optional.of(folder),
+                            Optional.empty(),
+                            "new recordings and files are waiting, because the rule that processes them is blocked. Tell %san administrator"
+                                .formatted(
+                                    rule.owner().equals(Caller.HOME.name())
+                                        ? ""
+                                        : rule.owner() + " or ")))));
+  }
+
+  /// Returns those of a folder and its granted subfolders that the caller may read.
+  private Stream<KeyScope> readableIn(Caller caller, KeyScope folder) {
+    return Stream.concat(
+            Stream.of(folder),
+            caller.grants().stream().map(grant -> new KeyScope(folder.bucket(), grant.prefix())))
+        .filter(it ->
+            it.folder()
+                && folder.covers(it)
+                && guard.may(caller, Right.READ, it.bucket(), it.path()));
+  }
+
+  private Stream<Item> managedRules(Caller caller) {
+    return handlers
+        .call(caller, RuleOperations.LIST_RULES, new RuleOperations.RuleFilter(Optional.empty()))
+        .rules()
+        .stream()
+        .filter(rule -> rule.state() == RuleOperations.RuleState.BLOCKED)
+        .map(rule ->
+            new Item(
+                "rule-" + rule.name() + "." + stop(rule),
+                Topic.STOPPED_RULE,
+                rule.name(),
+                rule.name(),
+                Optional.empty(),
+                Optional.empty(),
+                "new files won't be processed until the problem is fixed"));
+  }
+
+  /// Returns the number for a blocked rule's item id. It changes when the problem changes, or when
+  /// the rule has processed files in between.
+  private static long stop(RuleStatus rule) {
+    return Integer.toUnsignedLong(
+        (rule.problem() + " " + rule.done() + " " + rule.failed()).hashCode());
+  }
+
+  /// Lists recently failed jobs, except for analyses, which are listed as recordings.
+  private Stream<Item> jobs(Caller caller) {
+    return guard
+        .jobs(caller)
+        .list(JobFilter.ofOwner(Optional.of(caller.id())), Optional.empty(), SEARCHED_JOBS)
+        .entries()
+        .stream()
+        .map(JobProgress::job)
+        .filter(job ->
+            job.state() == JobState.FAILED
+                && !job.spec().program().isAnalysis()
+                && isRecent(job.endedMillis()))
+        .map(job ->
+            new Item(
+                "job-" + job.id() + "." + job.endedMillis(),
+                Topic.FAILED_JOB,
+                job.id().toString(),
+                Text.printable(job.spec().program().displayName(), NAME_CHARACTERS),
+                Optional.empty(),
+                Optional.of(job.endedMillis()),
+                "your input files were not changed"));
+  }
+
+  private Stream<Item> shares(Caller caller) {
+    return handlers.call(caller, LinkOperations.LIST_RECEIVED, Operation.NONE).links().stream()
+        .filter(
+            share -> isRecent(share.createdMillis()) && (!share.folder() || mayRead(caller, share)))
+        .sorted(Comparator.comparingLong(Link::createdMillis).reversed())
+        .map(share ->
+            item(
+                "share-" + share.id() + ".0",
+                Topic.SHARE,
+                share,
+                Optional.of(share.createdMillis()),
+                "from " + share.user()));
+  }
+
+  private Stream<Item> uploads(Caller caller, Set<String> marked) {
+    return links.usedUploadLinks(caller).stream()
+        .filter(link -> mayRead(caller, link))
+        .map(link -> {
+          String stem = "upload-" + link.id();
+          long files = link.uploads().orElseThrow().files();
+          long fresh =
+              files
+                  - marked.stream()
+                      .filter(id -> id.startsWith(stem + "."))
+                      .mapToLong(id -> Long.parseLong(id.substring(stem.length() + 1)))
+                      .filter(seen -> seen < files)
+                      .max()
+                      .orElse(0);
+          return item(
+              stem + "." + files,
+              Topic.UPLOAD,
+              link,
+              Optional.empty(),
+              (fresh == 1 ? "1 file was" : fresh + " files were")
+                  + " sent by your upload link"
+                  + (link.senders().isEmpty()
+                      ? ""
+                      : ", which has files from " + String.join(", ", link.senders())));
+        });
+  }
+
+  private Stream<Item> fullLinks(Caller caller) {
+    return links
+        .fullUploadLinks(caller)
+        .map(full ->
+            item(
+                "full-" + full.link().id() + "." + full.refusedMillis().orElse(0L),
+                Topic.FULL_LINK,
+                full.link(),
+                full.refusedMillis(),
+                "your upload link has %s. %s"
+                    .formatted(
+                        full.refusedMillis().isPresent()
+                            ? "rejected a file because there wasn't enough space"
+                            : "no space left",
+                        full.byQuota()
+                            ? "Free up space or raise the bucket's quota"
+                            : "Create a new link if you expect more files")));
+  }
+
+  private boolean mayRead(Caller caller, Link link) {
+    return guard.may(caller, Right.READ, link.bucket(), link.path());
+  }
+
+  private static Item item(
+      String id, Topic topic, Link link, Optional<Long> timeMillis, String text) {
+    var place = new KeyScope(link.bucket(), link.path());
+    return new Item(
+        id,
+        topic,
+        link.id(),
+        link.resultName().orElse(KeyPaths.name(place.toString())),
+        Optional.of(place).filter(KeyScope::folder),
+        timeMillis,
+        text);
+  }
+
+  private boolean isRecent(long millis) {
+    return clock.currentMillis() - millis < RECENT.toMillis();
+  }
+}

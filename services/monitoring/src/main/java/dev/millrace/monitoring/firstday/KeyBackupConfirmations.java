@@ -1,0 +1,58 @@
+package dev.millrace.monitoring.firstday;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.FirstDayOperations;
+import dev.millrace.records.Handlers;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.audit.Audit;
+import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.crypto.MasterKeys;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Records which master key an administrator has confirmed making a copy of. Thread-safe.
+public record KeyBackupConfirmations(
+    Records records, MasterKeys keys, Audit audit, Supplier<Optional<String>> publicUrl) {
+  record Confirmed(int keyNumber, boolean hidden) {}
+
+  static final Kind<Confirmed> KIND =
+      new Kind<>("first-day", Confirmed.class, Kind.Access.NONE).since(FeatureFormat.INDEXES);
+  private static final String KEY = "master-key";
+
+  public static List<Kind<?>> kinds() {
+    return List.of(KIND);
+  }
+
+  public void addTo(Handlers handlers) {
+    handlers.add(FirstDayOperations.STATE, (_, _) -> state());
+    handlers.addAction(FirstDayOperations.CONFIRM, this::confirm);
+  }
+
+  private FirstDayOperations.FirstDay state() {
+    int number = keys.current();
+    Optional<Confirmed> confirmed =
+        records.get(KIND, KEY).map(Row::value).filter(it -> it.keyNumber() == number);
+    return new FirstDayOperations.FirstDay(
+        keys.file().map(file -> file.toAbsolutePath().toString()),
+        number,
+        confirmed.isPresent(),
+        publicUrl.get().orElse(""),
+        confirmed.map(Confirmed::hidden).orElse(false));
+  }
+
+  private void confirm(Caller caller, FirstDayOperations.KeySaved request) {
+    if (request.keyNumber() != keys.current()) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "master key: it was rotated in the meantime: load the page again, and make a new copy");
+    }
+    records.change(
+        KIND.put(KEY, new Confirmed(request.keyNumber(), request.hideList())),
+        audit.entry(caller, "confirm-key-copy", "master key " + request.keyNumber()));
+  }
+}

@@ -1,0 +1,37 @@
+package dev.millrace.records;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Limits;
+import dev.millrace.model.WrappedKey;
+import dev.millrace.wire.EncryptedChunk;
+import dev.millrace.wire.crypto.ChunkCipher;
+import dev.millrace.wire.crypto.MasterKeys;
+import java.util.Arrays;
+import java.util.Base64;
+
+/// A short secret that is stored in a record, encrypted with its own data key.
+///
+/// @param wrappedKey the wrapped data key. Like the ciphertext in `sealed`, it is in Base64
+public record EncryptedSecret(int masterKey, String wrappedKey, String sealed) {
+  private static final int TAG_BYTES = EncryptedChunk.ENCRYPTED_FRAME_BYTES - Limits.FRAME_BYTES;
+
+  /// Encrypts a secret, whose length must be between one byte and one frame.
+  public static EncryptedSecret of(byte[] secret, MasterKeys keys) {
+    WrappedKey key = keys.newDataKey();
+    byte[] bytes = Arrays.copyOf(secret, secret.length + TAG_BYTES);
+    new ChunkCipher(keys.unwrap(key), ChunkCipher.inlineId(0), secret.length).encryptInPlace(bytes);
+    Base64.Encoder base64 = Base64.getEncoder();
+    return new EncryptedSecret(
+        key.masterKeyNumber(),
+        base64.encodeToString(key.wrapped().toArray()),
+        base64.encodeToString(bytes));
+  }
+
+  public byte[] decrypt(MasterKeys keys) {
+    var key = new WrappedKey(masterKey, Bytes.copyOf(Base64.getDecoder().decode(wrappedKey)));
+    byte[] bytes = Base64.getDecoder().decode(sealed);
+    int length = bytes.length - TAG_BYTES;
+    new ChunkCipher(keys.unwrap(key), ChunkCipher.inlineId(0), length).decryptInPlace(bytes);
+    return Arrays.copyOf(bytes, length);
+  }
+}

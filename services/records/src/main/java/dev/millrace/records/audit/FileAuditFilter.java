@@ -1,0 +1,374 @@
+package dev.millrace.records.audit;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.operation.AuditOperations.AuditEntry;
+import dev.millrace.model.JobId;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.records.UncheckedVersionLookup;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Selects the audit log entries that concern a file or folder. It traces the data through the log:
+/// backwards to the names that it was copied or moved from, and forwards to its copies and to the
+/// results of jobs that read it. If in doubt, it selects an entry. Immutable once constructed.
+///
+/// For example, if `inbox/a` was copied to `lab/a`, and a job then read `lab/a`, the trace of
+/// `lab/a` includes earlier downloads of `inbox/a` and later downloads of the job's result.
+final class FileAuditFilter {
+  private static final int MAX_NAMES = 100_000;
+  private static final Pattern VERSION = Pattern.compile("@([0-9a-f]{32})$");
+  private static final Pattern JOB =
+      Pattern.compile("(?:^job |\\.results/|\\.logs/)([0-9a-f]{32})");
+
+  /// Matches the files that summarize the analyses in their folder.
+  private static final Pattern SUMMARY = Pattern.compile("(?s).*/(?:cohort\\.csv|report\\.json)");
+
+  /// The actions whose subject is the name of one file.
+  private static final Pattern ON_FILE =
+      Pattern.compile("download|put|delete|restore|tag|set-acl|refused-.*");
+
+  /// The actions whose subject is the id of a link, a space and a name.
+  private static final Pattern ON_LINK = Pattern.compile("link-.*|(create|change|revoke)-link");
+
+  /// `BUCKET/KEY`, and the version when the log has it.
+  private record Name(String path, Optional<String> version) {
+    static Name of(String text) {
+      Matcher version = VERSION.matcher(text);
+      return version.find()
+          ? new Name(text.substring(0, version.start()), Optional.of(version.group(1)))
+          : new Name(text, Optional.empty());
+    }
+  }
+
+  /// A period during which another name held the traced data.
+  ///
+  /// @param version the version that held it, or empty for any
+  private record Alias(String via, long fromMillis, long toMillis, Optional<String> version) {
+    boolean covers(Name name, long millis) {
+      return (version.isPresent() && name.version.isPresent())
+          ? version.equals(name.version)
+          : (fromMillis <= millis && millis <= toMillis);
+    }
+  }
+
+  private final String file;
+  private final String folder;
+  private final Pattern mention;
+  private final JobOutputs jobOutputs;
+  private final Map<String, List<Alias>> copies = new HashMap<>();
+  private final Map<String, List<Alias>> outputs = new HashMap<>();
+  private final Set<String> jobs = new HashSet<>();
+
+  /// The jobs of which only some outputs derive from the file, mapped to those outputs' names.
+  private final Map<String, Set<String>> ownOutputs = new HashMap<>();
+
+  /// The folders that contain an analysis result for the file, mapped to the time of the first
+  /// result.
+  private final Map<String, Long> analysed = new HashMap<>();
+
+  private final FileNameHistory otherNames;
+  private int aliases;
+
+  private FileAuditFilter(String file, UncheckedVersionLookup versions) {
+    this.jobOutputs = new JobOutputs(versions);
+    this.otherNames = new FileNameHistory(versions.catalog(), this::note);
+
+    this.file = file;
+    this.folder = file.endsWith("/") ? file : file + "/";
+    this.mention =
+        Pattern.compile(
+            "(?:^| )" + Pattern.quote(file) + (file.endsWith("/") ? "" : "(?:$|[/@, ])"));
+  }
+
+  /// Builds a trace. It reads the whole log from newest to oldest, and then rereads the parts with
+  /// copies and jobs from oldest to newest.
+  ///
+  /// @param file `BUCKET/KEY`, which also matches a folder with that name, or `BUCKET/PREFIX/`
+  static FileAuditFilter of(String file, AuditLog log, UncheckedVersionLookup versions) {
+    var auditFilter = new FileAuditFilter(file, versions);
+    Stream.of(file, auditFilter.folder).distinct().forEach(auditFilter.otherNames::follow);
+    Deque<String> derivations = new ArrayDeque<>();
+    List<AuditLog.Part> newest = log.after(log.start());
+    List<AuditLog.Part> parts = newest;
+    entries(newest).forEach(auditFilter::followBack);
+    while (!parts.isEmpty()) {
+      String cursor = parts.getLast().cursor();
+      parts = log.after(cursor);
+      List<AuditEntry> found = entries(parts);
+      found.forEach(auditFilter::followBack);
+      if (!found.isEmpty()) {
+        derivations.push(cursor);
+      }
+    }
+    derivations.forEach(
+        cursor -> entries(log.after(cursor)).reversed().forEach(auditFilter::followOn));
+    entries(newest).reversed().forEach(auditFilter::followOn);
+    return auditFilter;
+  }
+
+  /// The copies and jobs, newest first.
+  private static List<AuditEntry> entries(List<AuditLog.Part> parts) {
+    return parts.stream()
+        .flatMap(part -> part.entries().stream())
+        .filter(it -> it.target().isPresent() || it.action().equals(Event.RUN))
+        .filter(it -> !it.action().equals(Event.MOVE))
+        .sorted(Comparator.comparingLong(AuditEntry::timeMillis).reversed())
+        .toList();
+  }
+
+  String file() {
+    return file;
+  }
+
+  private void followBack(AuditEntry entry) {
+    if (entry.action().equals(Event.COPY)
+        && entry.target().flatMap(it -> via(it, entry)).isPresent()) {
+      for (String source : entry.sources()) {
+        Name name = Name.of(source);
+        note(copies, name, new Alias("an earlier name", 0, entry.timeMillis(), name.version));
+        otherNames.followBack(name.path, entry.timeMillis());
+      }
+    }
+  }
+
+  private void followOn(AuditEntry entry) {
+    if (entry.target().isEmpty()) {
+      Optional<String> job = jobOf(entry);
+      if (job.isPresent() && mentions(entry)) {
+        jobs.add(job.get());
+      }
+    } else if (!sourcesIn(entry).isEmpty()) {
+      Name target = Name.of(entry.target().get());
+      Optional<String> job = entry.action().equals(Event.COPY) ? Optional.empty() : jobOf(entry);
+      var alias =
+          new Alias(
+              job.map(FileAuditFilter::resultOf).orElse("a copy"),
+              entry.timeMillis(),
+              Long.MAX_VALUE,
+              target.version);
+      if (job.isPresent()) {
+        followJob(job.get(), entry, target, alias);
+      } else {
+        note(copies, target, alias);
+        otherNames.followForward(target.path, entry.timeMillis(), alias.via());
+      }
+      if (job.map(id -> jobOutputs.mayBeAnalysis(JobId.parse(id)))
+          .orElse(target.path.endsWith("/report.json"))) {
+        noteFigures(target.path, entry.timeMillis());
+      }
+    }
+  }
+
+  private void followJob(String job, AuditEntry entry, Name target, Alias alias) {
+    Optional<List<String>> own = jobOutputs.of(JobId.parse(job), Set.copyOf(sourcesIn(entry)));
+    if (own.isEmpty()) {
+      ownOutputs.remove(job);
+      noteOutput(job, target, alias);
+    } else if (!jobs.contains(job) || ownOutputs.containsKey(job)) {
+      for (String path : own.get()) {
+        var name = new Name(target.path + "/" + path, Optional.empty());
+        ownOutputs.computeIfAbsent(job, _ -> new HashSet<>()).add(name.path);
+        noteOutput(job, name, alias);
+      }
+    }
+    jobs.add(job);
+  }
+
+  private void noteOutput(String job, Name name, Alias alias) {
+    note(outputs, name, alias);
+    otherNames.followOutput(name.path, JobId.parse(job), alias.via);
+  }
+
+  /// Records that every folder above an analysis result exposes its figures, through the list of
+  /// analyses and the folder's summaries.
+  private void noteFigures(String result, long millis) {
+    withFolders(result).forEach(path -> analysed.merge(path + "/", millis, Math::min));
+  }
+
+  private Optional<String> figuresIn(String folder, AuditEntry entry) {
+    return Optional.ofNullable(analysed.get(folder))
+        .filter(millis -> millis <= entry.timeMillis())
+        .map(_ -> "the figures of a folder with its analysis");
+  }
+
+  /// A name, and the folders above it without their final `/`.
+  private static Stream<String> withFolders(String name) {
+    return Stream.iterate(
+        name, it -> !it.isEmpty(), it -> it.substring(0, Math.max(0, it.lastIndexOf('/'))));
+  }
+
+  private void note(FileNameHistory.Span span) {
+    note(
+        copies,
+        new Name(span.path(), Optional.empty()),
+        new Alias(span.via(), span.fromMillis(), span.toMillis(), Optional.empty()));
+    if (span.path().endsWith("/report.json")) {
+      noteFigures(span.path(), span.fromMillis());
+    }
+  }
+
+  private void note(Map<String, List<Alias>> names, Name name, Alias alias) {
+    if (isAsked(name.path)) {
+      return;
+    }
+    if (++aliases > MAX_NAMES) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE,
+          "%s: its files have more than %s copies and results: ask for a smaller folder"
+              .formatted(Text.printable(file), MAX_NAMES));
+    }
+    names.computeIfAbsent(name.path, _ -> new ArrayList<>()).add(alias);
+  }
+
+  /// Returns the entry if it concerns the file, keeping only those of its sources that do.
+  Optional<AuditEntry> select(AuditEntry entry) {
+    return via(entry)
+        .map(via ->
+            new AuditEntry(
+                entry.timeMillis(),
+                entry.user(),
+                entry.address(),
+                entry.action(),
+                entry.subject(),
+                entry.count(),
+                sourcesIn(entry),
+                entry.target(),
+                entry.job(),
+                Optional.of(via).filter(it -> !it.isEmpty())));
+  }
+
+  private List<String> sourcesIn(AuditEntry entry) {
+    return entry.sources().stream().filter(it -> via(it, entry).isPresent()).toList();
+  }
+
+  /// Describes how an entry relates to the file. The string is empty if the entry names the file
+  /// itself, and absent if it is unrelated.
+  private Optional<String> via(AuditEntry entry) {
+    if (entry.action().equals("read-backup")) {
+      return Optional.of("a backup, which may hold it");
+    }
+    if (entry.action().equals(Event.MOVE)) {
+      return Stream.concat(entry.target().stream(), entry.sources().stream())
+          .flatMap(it ->
+              viaNameOrFolder(it, entry)
+                  .or(() -> otherNames.viaFolder(it, entry.timeMillis()))
+                  .stream())
+          .min(Comparator.naturalOrder());
+    }
+    if (entry.target().isPresent()) {
+      return entry
+          .target()
+          .filter(it -> isAsked(Name.of(it).path))
+          .map(_ -> "")
+          .or(() ->
+              entry.sources().stream()
+                  .flatMap(it -> via(it, entry).stream())
+                  .min(Comparator.naturalOrder()));
+    }
+    String subject = entry.subject();
+    Optional<String> byName;
+    if (ON_LINK.matcher(entry.action()).matches()) {
+      byName = viaNameOrFolder(subject.substring(subject.indexOf(' ') + 1), entry);
+    } else if (ON_FILE.matcher(entry.action()).matches()) {
+      byName = viaNameOrFolder(subject, entry);
+    } else if (entry.action().equals("list-figures")) {
+      byName = mentions(entry) ? Optional.of("") : figuresIn(subject, entry);
+    } else {
+      byName = mentions(entry) ? Optional.of("") : via(subject, entry);
+    }
+    return byName.or(() ->
+        jobOf(entry)
+            .filter(jobs::contains)
+            .filter(job -> !readsOtherOutput(job, entry))
+            .map(FileAuditFilter::resultOf));
+  }
+
+  /// Whether an entry is the download of an output that a job has made from other inputs.
+  private boolean readsOtherOutput(String job, AuditEntry entry) {
+    Set<String> own = ownOutputs.get(job);
+    return own != null
+        && entry.job().isPresent()
+        && withFolders(Name.of(entry.subject()).path).noneMatch(own::contains);
+  }
+
+  private Optional<String> viaNameOrFolder(String name, AuditEntry entry) {
+    boolean above = name.endsWith("/") && file.startsWith(name);
+    return via(name, entry).or(() -> above ? Optional.of("a folder above it") : Optional.empty());
+  }
+
+  private Optional<String> via(String text, AuditEntry entry) {
+    Name name = Name.of(text);
+    if (isAsked(name.path) || isAsked(text)) {
+      return Optional.of("");
+    }
+    Optional<String> via = alias(copies, name.path, name, entry);
+    if (via.isEmpty() && !entry.action().equals("put") && SUMMARY.matcher(name.path).matches()) {
+      via = figuresIn(KeyPaths.parent(name.path), entry);
+      if (via.isPresent() && isOutputOfJob(entry)) {
+        via = Optional.empty();
+      }
+    }
+    // A download names the job that created its file, and a put creates an unrelated file.
+    if (entry.action().equals(Event.DOWNLOAD) || entry.action().equals("put")) {
+      return via;
+    }
+    for (int end = name.path.length();
+        end > 0 && via.isEmpty();
+        end = name.path.lastIndexOf('/', end - 1)) {
+      via = alias(outputs, name.path.substring(0, end), name, entry);
+    }
+    return via;
+  }
+
+  /// Distinguishes a single recording's report, which a job created, from the totals of several,
+  /// which have no job.
+  private static boolean isOutputOfJob(AuditEntry entry) {
+    return entry.action().equals(Event.DOWNLOAD) && entry.job().isPresent();
+  }
+
+  private static Optional<String> alias(
+      Map<String, List<Alias>> names, String path, Name name, AuditEntry entry) {
+    return names.getOrDefault(path, List.of()).reversed().stream()
+        .filter(it -> it.covers(name, entry.timeMillis()))
+        .map(Alias::via)
+        .findFirst();
+  }
+
+  private boolean isAsked(String path) {
+    return path.equals(file) || path.startsWith(folder);
+  }
+
+  /// Whether an entry's free-text subject mentions the file. Release 0.2 wrote a job's inputs as
+  /// `PREFIX*`.
+  private boolean mentions(AuditEntry entry) {
+    return mention.matcher(entry.subject()).find()
+        || (entry.action().equals(Event.RUN)
+            && IntStream.rangeClosed(1, file.length())
+                .anyMatch(end -> entry.subject().contains(" " + file.substring(0, end) + "*")));
+  }
+
+  private static Optional<String> jobOf(AuditEntry entry) {
+    return entry
+        .job()
+        .map(JobId::toString)
+        .or(() -> JOB.matcher(entry.subject()).results().map(it -> it.group(1)).findFirst());
+  }
+
+  private static String resultOf(String job) {
+    return "a result of job " + job;
+  }
+}

@@ -1,0 +1,160 @@
+package dev.millrace.records.audit;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.MoveRecord;
+import dev.millrace.net.Catalog;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// Finds files' earlier and later names, from the catalog's records of moves that took a file's
+/// whole history. Not thread-safe.
+final class FileNameHistory {
+  /// A name that a file had for a time.
+  record Span(String path, String via, long fromMillis, long toMillis) {}
+
+  private final Catalog catalog;
+  private final Consumer<Span> found;
+  private final boolean anyMoves;
+  private final Set<MoveRecord> followedBack = new HashSet<>();
+  private final Set<MoveRecord> followedOn = new HashSet<>();
+  private final NavigableMap<String, List<Span>> spans = new TreeMap<>();
+
+  FileNameHistory(Catalog catalog, Consumer<Span> found) {
+    this.catalog = catalog;
+    this.found = found;
+    this.anyMoves =
+        !catalog
+            .query(new CatalogQuery.ListRecords(MoveRecord.BY_OLD, "", Optional.empty(), 1))
+            .entries()
+            .isEmpty();
+  }
+
+  /// Finds the earlier and the later names of all files that ever had a name, or were in a folder.
+  ///
+  /// @param path `BUCKET/KEY` or `BUCKET/PREFIX/`
+  void follow(String path) {
+    scope(path)
+        .ifPresent(scope -> {
+          arriving(scope).forEach(this::followBack);
+          movesFrom(scope).forEach(move -> followForward(move, "a later name"));
+        });
+  }
+
+  /// Finds the later names of the file that got a name at this time.
+  void followForward(String path, long millis, String via) {
+    scope(path)
+        .flatMap(name -> movesFrom(name).filter(it -> it.timeMillis() >= millis).findFirst())
+        .ifPresent(move -> followForward(move, via));
+  }
+
+  /// Finds the later names of a job's output, which was written to `path` or into a folder with
+  /// that name.
+  void followOutput(String path, JobId job, String via) {
+    Stream.of(path, path + "/")
+        .flatMap(name -> scope(name).stream())
+        .flatMap(this::movesFrom)
+        .filter(move ->
+            move.versions().stream()
+                .anyMatch(id -> JobVersions.isDerived(JobVersions.resultVersionId(job), id)))
+        .forEach(move -> followForward(move, via));
+  }
+
+  /// Finds the earlier names of the file that had a name at this time.
+  void followBack(String path, long millis) {
+    scope(path)
+        .flatMap(name ->
+            arriving(name).filter(it -> it.timeMillis() <= millis).reduce((_, last) -> last))
+        .ifPresent(this::followBack);
+  }
+
+  private void followBack(MoveRecord last) {
+    for (var moves = new ArrayDeque<>(List.of(last)); !moves.isEmpty(); ) {
+      MoveRecord move = moves.pop();
+      if (followedBack.add(move)) {
+        // Until then the name belonged to another file.
+        Optional<MoveRecord> freed =
+            movesFrom(move.from())
+                .filter(it -> it.sequence() < move.sequence() && !sameCommit(it, move))
+                .reduce((_, later) -> later);
+        note(
+            move.from(),
+            "an earlier name",
+            freed.map(it -> it.timeMillis() + 1).orElse(0L),
+            move.timeMillis());
+        arriving(move.from())
+            .filter(it ->
+                it.sequence() < move.sequence()
+                    && it.sequence() > freed.map(MoveRecord::sequence).orElse(0L))
+            .forEach(moves::push);
+      }
+    }
+  }
+
+  private void followForward(MoveRecord first, String via) {
+    for (Optional<MoveRecord> next = Optional.of(first);
+        next.isPresent() && followedOn.add(next.get()); ) {
+      MoveRecord move = next.get();
+      next = movesFrom(move.to()).filter(it -> it.sequence() > move.sequence()).findFirst();
+      note(
+          move.to(),
+          via,
+          move.timeMillis(),
+          next.map(MoveRecord::timeMillis).orElse(Long.MAX_VALUE));
+    }
+  }
+
+  /// Whether two records belong to the same move. Moving a long history writes several records.
+  private static boolean sameCommit(MoveRecord one, MoveRecord other) {
+    return one.timeMillis() == other.timeMillis() && one.to().equals(other.to());
+  }
+
+  private void note(KeyScope name, String via, long fromMillis, long toMillis) {
+    var span = new Span(name.toString(), via, fromMillis, toMillis);
+    spans.computeIfAbsent(span.path(), _ -> new ArrayList<>()).add(span);
+    found.accept(span);
+  }
+
+  /// If one of the traced files was in this folder at this time, returns how that name relates to
+  /// the file.
+  Optional<String> viaFolder(String folder, long millis) {
+    return spans.tailMap(folder).entrySet().stream()
+        .takeWhile(it -> folder.endsWith("/") && it.getKey().startsWith(folder))
+        .flatMap(it -> it.getValue().stream())
+        .filter(it -> it.fromMillis() <= millis && millis <= it.toMillis())
+        .map(Span::via)
+        .findFirst();
+  }
+
+  /// Parses a path. Returns nothing if no file was ever moved, or if no key can have this text.
+  private Optional<KeyScope> scope(String path) {
+    String[] parts = path.split("/", 2);
+    try {
+      return anyMoves && parts.length == 2
+          ? Optional.of(new KeyScope(new BucketName(parts[0]), parts[1]))
+          : Optional.empty();
+    } catch (MillraceException _) {
+      return Optional.empty();
+    }
+  }
+
+  private Stream<MoveRecord> movesFrom(KeyScope scope) {
+    return MoveRecord.movesFrom(catalog::query, scope).filter(MoveRecord::whole);
+  }
+
+  private Stream<MoveRecord> arriving(KeyScope scope) {
+    return MoveRecord.arriving(catalog::query, scope).filter(MoveRecord::whole);
+  }
+}

@@ -1,0 +1,238 @@
+package dev.millrace.rights.accounts;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Grant;
+import dev.millrace.client.access.Permission;
+import dev.millrace.client.access.Role;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.AccountOperations.Group;
+import dev.millrace.client.operation.AccountOperations.User;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// Looks up Millrace's own accounts and groups, and their current permissions. It is unrelated to
+/// LDAP directories. Thread-safe.
+final class AccountLookup {
+  private final Records records;
+  private final Catalog catalog;
+  private volatile Function<String, List<Grant>> shared = _ -> List.of();
+
+  AccountLookup(Records records, Catalog catalog) {
+    this.records = records;
+    this.catalog = catalog;
+  }
+
+  /// Checks the name of a new account or group. An account's name is also that of its bucket.
+  static String checkedName(String noun, String name) {
+    if (!isName(name)) {
+      throw MillraceException.invalid(
+          "%s '%s': not a valid name: use 3 to 63 lowercase letters, digits, hyphens and dots, starting and ending with a letter or digit"
+              .formatted(noun, Text.printable(name)));
+    }
+    return name;
+  }
+
+  static boolean isName(String name) {
+    try {
+      return !new BucketName(name).system();
+    } catch (MillraceException _) {
+      return false;
+    }
+  }
+
+  Optional<Row<Account>> find(String name) {
+    return isName(name)
+        ? records
+            .get(Account.Name.KIND, name)
+            .flatMap(row -> records.get(Account.KIND, row.value().id()))
+        : Optional.empty();
+  }
+
+  /// The account with this name or e-mail address, in any letter case.
+  Optional<Account> bySignInName(String typed) {
+    String name = Profiles.folded(typed);
+    return (name.contains("@") ? byAlias(name) : find(name)).map(Row::value);
+  }
+
+  /// The account with this [Account#alias].
+  Optional<Row<Account>> byAlias(String alias) {
+    return records
+        .get(Account.Name.ALIAS, alias)
+        .flatMap(row -> records.get(Account.KIND, row.value().id()))
+        .filter(row -> row.value().alias().equals(Optional.of(alias)));
+  }
+
+  Row<Account> account(String name) {
+    return find(name).orElseThrow(() -> missing("account", name, "users"));
+  }
+
+  /// Returns the account that a request refers to. That must be the caller's own, unless the caller
+  /// is an administrator.
+  ///
+  /// @param what the things being requested, in the plural, for the error message
+  Row<Account> named(Caller caller, Optional<String> user, String what) {
+    if (user.isEmpty() && caller.home()) {
+      throw MillraceException.invalid(
+          "user: the home's token doesn't belong to an account: specify a user");
+    }
+    Optional<Row<Account>> own =
+        records
+            .get(Account.KIND, caller.id())
+            .filter(row -> user.map(row.value().name()::equals).orElse(true));
+    return own.orElseGet(() -> {
+      Permission.ADMINISTRATOR.check(caller, what + " of another account");
+      return account(user.orElse(""));
+    });
+  }
+
+  Row<StoredGroup> group(String name) {
+    return Optional.of(name)
+        .filter(AccountLookup::isName)
+        .flatMap(key -> records.get(StoredGroup.KIND, key))
+        .orElseThrow(() -> missing("group", name, "groups"));
+  }
+
+  private static MillraceException missing(String noun, String name, String command) {
+    return new MillraceException(
+        ErrorCode.NO_SUCH_RECORD,
+        "%s '%s': no such %s: run 'millrace %s ls' to list them"
+            .formatted(noun, Text.printable(name), noun, command));
+  }
+
+  List<Account> accounts() {
+    return records.all(Account.KIND, "").stream()
+        .map(Row::value)
+        .sorted(Comparator.comparing(Account::name))
+        .toList();
+  }
+
+  List<StoredGroup> groups() {
+    return records.all(StoredGroup.KIND, "").stream().map(Row::value).toList();
+  }
+
+  /// Returns an account as a caller with its current permissions. Empty if it is disabled,
+  /// suspended or removed.
+  Optional<Caller> caller(String id, String credential) {
+    return withoutShares(id, credential)
+        .map(own ->
+            own.withGrants(
+                Stream.concat(own.grants().stream(), shared.apply(id).stream()).toList()));
+  }
+
+  void includeShares(Function<String, List<Grant>> grants) {
+    shared = grants;
+  }
+
+  /// Returns the caller of an active account, without what others have shared with it.
+  Optional<Caller> withoutShares(String id, String credential) {
+    return records
+        .get(Account.KIND, id)
+        .map(Row::value)
+        .filter(Account::active)
+        .map(account -> {
+          List<StoredGrant> grants = new ArrayList<>(account.grants());
+          groups().stream()
+              .filter(group -> group.members().contains(id))
+              .forEach(group -> grants.addAll(group.grants()));
+          boolean commands = account.mayRunCommands() || account.role() == Role.ADMINISTRATOR;
+          return new Caller(
+              id, account.name(), account.role(), commands, shown(grants), "", credential);
+        });
+  }
+
+  /// Returns a bucket's id, and rejects system buckets, on which no permissions can be granted.
+  long bucketId(BucketName name) {
+    if (name.system()) {
+      throw new MillraceException(
+          ErrorCode.INVALID_BUCKET_NAME,
+          "bucket '"
+              + name
+              + "': it is reserved for Millrace: grant permissions on another bucket");
+    }
+    return catalog.query(new CatalogQuery.GetBucket(name)).id();
+  }
+
+  /// The grants whose buckets still exist.
+  List<StoredGrant> inForce(List<StoredGrant> grants) {
+    Map<String, Long> ids = new HashMap<>();
+    return grants.stream()
+        .filter(stored ->
+            ids.computeIfAbsent(stored.grant().bucket(), this::idOrNone) == stored.bucketId())
+        .toList();
+  }
+
+  private long idOrNone(String bucket) {
+    return Failures.emptyOn(ErrorCode.NO_SUCH_BUCKET, () -> bucketId(new BucketName(bucket)))
+        .orElse(-1L);
+  }
+
+  private List<Grant> shown(List<StoredGrant> grants) {
+    return inForce(grants).stream()
+        .map(StoredGrant::grant)
+        .sorted(Comparator.comparing(Grant::place))
+        .toList();
+  }
+
+  User view(Account account) {
+    return view(account, groups());
+  }
+
+  User view(Account account, List<StoredGroup> groups) {
+    return new User(
+        account.id(),
+        account.name(),
+        account.role(),
+        account.enabled(),
+        account.mayRunCommands() || account.role() == Role.ADMINISTRATOR,
+        account.passwordHash().isPresent(),
+        shown(account.grants()),
+        groups.stream()
+            .filter(group -> group.members().contains(account.id()))
+            .map(StoredGroup::name)
+            .toList(),
+        account.createdMillis(),
+        account.signedInMillis(),
+        account.fullName(),
+        account.email(),
+        account.hasSecondFactor(),
+        account
+            .external()
+            .map(link ->
+                new AccountOperations.ExternalIdentity(
+                    link.issuer(), link.subject(), link.suspended())),
+        policyNames(account.id()));
+  }
+
+  private List<String> policyNames(String key) {
+    return records
+        .get(AttachedPolicies.KIND, key)
+        .map(row -> List.copyOf(row.value().policies().keySet()))
+        .orElse(List.of());
+  }
+
+  Group view(StoredGroup group, List<Account> accounts) {
+    return new Group(
+        group.name(),
+        accounts.stream()
+            .filter(account -> group.members().contains(account.id()))
+            .map(Account::name)
+            .toList(),
+        shown(group.grants()),
+        policyNames(AttachedPolicies.keyOfGroup(group.name())));
+  }
+}

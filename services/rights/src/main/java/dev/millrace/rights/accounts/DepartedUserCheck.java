@@ -1,0 +1,240 @@
+package dev.millrace.rights.accounts;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.net.duty.DutyRun;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.signin.GroupRules;
+import dev.millrace.signin.LdapDirectory;
+import dev.millrace.signin.SignInKey;
+import dev.millrace.signin.SignInSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Suspends the accounts of people who have left the organization. Each LDAP account is looked up
+/// in the directory. OpenID accounts are checked through [RefreshTokens], and are also suspended
+/// after some days without a sign-in. While either check fails, an alert and the duty's state
+/// report it.
+///
+/// A gateway runs the check when the previous one is old enough. Concurrent checks are harmless.
+public final class DepartedUserCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(DepartedUserCheck.class);
+  private static final String KEY = "last";
+  private static final int MAX_PROBLEMS = 10;
+  private static final int PROBLEM_CHARS = 600;
+
+  /// If the directory rejects all users and there are at least this many, a wrong setting is the
+  /// more likely cause.
+  private static final int IMPLAUSIBLE_DEPARTURES = 3;
+
+  /// The interval between provider checks. Each one also tests the client secret, which the
+  /// provider logs as a failed sign-in.
+  private static final Duration PROVIDER_PAUSE = Duration.ofMinutes(5);
+
+  /// How long a provider outage can postpone a suspension. It covers a long weekend.
+  private static final Duration GRACE = Duration.ofDays(3);
+
+  /// The outcome of the last check.
+  ///
+  /// @param revision the revision of the settings that the check used
+  /// @param providerDownMillis how long the provider has recently been failing. Suspensions are
+  ///   postponed by this time, which shrinks again once the provider works
+  record Outcome(
+      long checkedMillis, long revision, List<String> problems, long providerDownMillis) {}
+
+  static final Kind<Outcome> KIND = new Kind<>("sign-in-check", Outcome.class, Kind.Access.NONE);
+
+  private final Accounts.Parts parts;
+  private final AccountLookup accountLookup;
+  private final StoredSettings settings;
+  private final ExternalAccounts accounts;
+  private final RefreshTokens refreshTokens;
+  private final RedirectUris redirectUris;
+
+  DepartedUserCheck(
+      Accounts.Parts parts,
+      AccountLookup accountLookup,
+      StoredSettings settings,
+      ExternalAccounts accounts,
+      RefreshTokens refreshTokens,
+      RedirectUris redirectUris) {
+    this.refreshTokens = refreshTokens;
+    this.redirectUris = redirectUris;
+    this.parts = parts;
+    this.accountLookup = accountLookup;
+    this.settings = settings;
+    this.accounts = accounts;
+  }
+
+  /// The currently active alert, if any, keyed by its id.
+  public static Map<String, String> alerts(Records records) {
+    return last(records)
+        .flatMap(outcome -> outcome.problems().stream().findFirst())
+        .map(problem ->
+            Map.of("sign-in-unchecked", "people who have left may keep their access: " + problem))
+        .orElse(Map.of());
+  }
+
+  static Optional<Outcome> last(Records records) {
+    return records.get(KIND, KEY).map(Row::value);
+  }
+
+  void runWhenDue() {
+    StoredSettings.Loaded loaded = settings.load();
+    Duration pause =
+        loaded.settings().has(SignInKey.LDAP_URL)
+            ? Duration.ofSeconds(loaded.settings().number(SignInKey.LDAP_CHECK_SECONDS))
+            : PROVIDER_PAUSE;
+    if (loaded.settings().has(SignInKey.OIDC_ISSUER) && pause.compareTo(PROVIDER_PAUSE) > 0) {
+      pause = PROVIDER_PAUSE;
+    }
+    long pauseMillis = pause.toMillis();
+    Optional<Outcome> last = last(parts.records());
+    if (loaded.revision() > 0
+        && last.filter(it ->
+                it.revision() == loaded.revision()
+                    && Math.abs(parts.clock().currentMillis() - it.checkedMillis()) < pauseMillis)
+            .isEmpty()) {
+      run(RefreshTokens.PAUSE);
+    } else {
+      // The problem lasts until the next check, whichever process has found it.
+      last.flatMap(it -> it.problems().stream().findFirst())
+          .ifPresent(
+              problem -> DutyRun.failed(new MillraceException(ErrorCode.CONFIGURATION, problem)));
+    }
+  }
+
+  /// Runs the check now, using only the refresh tokens that haven't been used within
+  /// `refreshPause`.
+  void run(Duration refreshPause) {
+    StoredSettings.Loaded loaded = settings.load();
+    long now = parts.clock().currentMillis();
+    Outcome before = last(parts.records()).orElse(new Outcome(now, 0, List.of(), 0));
+    List<ExternalLink> links =
+        accountLookup.accounts().stream()
+            .filter(Account::enabled)
+            .flatMap(account -> account.external().stream())
+            .toList();
+    List<String> problems = new ArrayList<>();
+    var _ =
+        attempt(
+            problems,
+            () ->
+                checkDirectory(
+                    loaded, links.stream().filter(ExternalLink::ldap).toList(), problems));
+    long passedMillis = Math.max(0, now - before.checkedMillis());
+    List<ExternalLink> active =
+        links.stream().filter(link -> !link.ldap() && !link.suspended()).toList();
+    boolean up = attempt(problems, () -> checkProvider(loaded, active, refreshPause, problems));
+    long downMillis =
+        Math.clamp(
+            before.providerDownMillis() + (up ? -passedMillis : passedMillis), 0, GRACE.toMillis());
+    long oldestMillis =
+        now
+            - Math.min(Math.max(downMillis, before.providerDownMillis()), GRACE.toMillis())
+            - Duration.ofDays(loaded.settings().number(SignInKey.OIDC_SUSPEND_DAYS)).toMillis();
+    active.stream()
+        .filter(link -> link.confirmedMillis() < oldestMillis)
+        .forEach(accounts::suspend);
+    if (!problems.isEmpty() && !problems.equals(before.problems())) {
+      LOG.error("event=departures-unchecked reason=\"{}\"", problems.getFirst());
+    }
+    parts
+        .records()
+        .change(
+            KIND.put(
+                KEY,
+                new Outcome(
+                    now,
+                    loaded.revision(),
+                    problems.stream().distinct().limit(MAX_PROBLEMS).toList(),
+                    downMillis)));
+  }
+
+  private void checkDirectory(
+      StoredSettings.Loaded loaded, List<ExternalLink> links, List<String> problems) {
+    SignInSettings present = loaded.settings();
+    List<ExternalLink> active = links.stream().filter(link -> !link.suspended()).toList();
+    if (!present.has(SignInKey.LDAP_URL)) {
+      requireNone(active, "LDAP");
+      return;
+    }
+    try (var ldap = new LdapDirectory(loaded.ldap(), parts.clock())) {
+      problems.addAll(ldap.warnings());
+      GroupRules rules = present.ldapGroups();
+      List<ExternalLink> missing = new ArrayList<>();
+      for (ExternalLink link : links) {
+        Runnable follow =
+            () ->
+                ldap.bySubject(link.subject())
+                    .map(LdapDirectory.Found::person)
+                    // Being in no allowed group counts as not found, whereas being disabled is a
+                    // definite result.
+                    .filter(person -> rules.admits(person) || !person.enabled())
+                    .ifPresentOrElse(
+                        person -> accounts.follow(link, person, rules), () -> missing.add(link));
+        // One entry that can't be read must not hide the departures of the others.
+        if (!attempt(problems, follow)) {
+          ldap.requirePeople();
+        }
+      }
+      ldap.requirePeople();
+      if (active.size() >= IMPLAUSIBLE_DEPARTURES && Set.copyOf(missing).containsAll(active)) {
+        throw new MillraceException(
+            ErrorCode.CONFIGURATION,
+            "directory: none of the linked accounts is allowed to sign in: check ldap.url, ldap.base-dn and ldap.users, or disable their accounts");
+      }
+      missing.forEach(accounts::suspend);
+    }
+  }
+
+  private void checkProvider(
+      StoredSettings.Loaded loaded,
+      List<ExternalLink> active,
+      Duration refreshPause,
+      List<String> problems) {
+    if (!loaded.settings().has(SignInKey.OIDC_ISSUER)) {
+      requireNone(active, "OpenID Connect");
+      return;
+    }
+    loaded.provider().check(redirectUris.get());
+    for (Row<RefreshTokens.Stored> row : refreshTokens.all()) {
+      // One user's failure must not hide the departures of others, but an outage must end the loop.
+      if (!attempt(problems, () -> refreshTokens.refresh(loaded, row, refreshPause))) {
+        loaded.provider().check(redirectUris.get());
+      }
+    }
+  }
+
+  private static void requireNone(List<ExternalLink> active, String source) {
+    if (!active.isEmpty()) {
+      throw new MillraceException(
+          ErrorCode.CONFIGURATION,
+          source
+              + ": it is off, and accounts that came from it still work: turn it on, or disable or unlink those that 'millrace sign-in ls' lists");
+    }
+  }
+
+  private static boolean attempt(List<String> problems, Runnable step) {
+    try {
+      step.run();
+      return true;
+    } catch (MillraceException e) {
+      if (e.code().kind() != ErrorCode.Kind.USER) {
+        throw e;
+      }
+      problems.add(Text.printable(String.valueOf(e.getMessage()), PROBLEM_CHARS));
+      DutyRun.failed(e);
+      return false;
+    }
+  }
+}

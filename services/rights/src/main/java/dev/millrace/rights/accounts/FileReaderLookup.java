@@ -1,0 +1,29 @@
+package dev.millrace.rights.accounts;
+
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.model.KeyScope;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Records;
+import java.util.List;
+
+/// A snapshot of the users who aren't administrators, for finding out who can read a file through
+/// their own or their groups' permissions.
+public record FileReaderLookup(List<Caller> people) {
+  public static FileReaderLookup of(Catalog catalog) {
+    var accountLookup = new AccountLookup(new Records(catalog), catalog);
+    return new FileReaderLookup(
+        accountLookup.accounts().stream()
+            .flatMap(it -> accountLookup.withoutShares(it.id(), "").stream())
+            .filter(it -> !it.administrator())
+            .toList());
+  }
+
+  /// The names of the users who can read a file.
+  public List<String> at(KeyScope file) {
+    return people.stream()
+        .filter(it -> it.may(Right.READ, file.bucket(), file.path()))
+        .map(Caller::name)
+        .toList();
+  }
+}

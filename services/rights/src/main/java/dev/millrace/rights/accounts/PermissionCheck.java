@@ -1,0 +1,37 @@
+package dev.millrace.rights.accounts;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.model.BucketName;
+import java.util.Locale;
+
+/// Decides whether a caller has a permission on a key, or on all keys with a prefix.
+@FunctionalInterface
+public interface PermissionCheck {
+  boolean may(Caller caller, Right right, BucketName bucket, String key);
+
+  /// Called whenever [#require] denies access.
+  default void refused(Caller caller, Right right, BucketName bucket, String key) {}
+
+  /// Fails with ACCESS_DENIED if the caller lacks the permission, whether or not the bucket and key
+  /// exist.
+  default void require(Caller caller, Right right, BucketName bucket, String key) {
+    if (!may(caller, right, bucket, key)) {
+      refused(caller, right, bucket, key);
+      throw new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          "%s: you don't have permission to %s there: ask an administrator"
+              .formatted(
+                  Text.printable(bucket + "/" + key), right.name().toLowerCase(Locale.ROOT)));
+    }
+  }
+
+  /// Requires [Right#DELETE] for a call that destroys versions or makes them expire. An
+  /// administrator can withhold this ability separately.
+  default void requireDestroy(Caller caller, BucketName bucket, String key) {
+    require(caller, Right.DELETE, bucket, key);
+  }
+}

@@ -1,0 +1,51 @@
+package dev.millrace.rights.accounts;
+
+import dev.millrace.client.operation.AccessKeyOperations.AccessKey;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// Remembers the access keys that a restore has revoked, without their secrets, so that users know
+/// which keys to recreate. Thread-safe.
+public final class RevokedKeys {
+  /// A revoked key is stored under `ACCOUNT_ID/KEY_ID`.
+  static final Kind<AccessKey> KIND =
+      new Kind<>("ended-access-key", AccessKey.class, Kind.Access.ACCOUNTS);
+
+  private RevokedKeys() {}
+
+  /// Records all permanent keys of a restored catalog, before they are deleted.
+  public static void note(Catalog restored) {
+    var records = new Records(restored);
+    records.stream(StoredKey.LASTING, "")
+        .forEach(row ->
+            records.change(
+                KIND.put(row.value().account() + "/" + row.key(), AccessKeys.view(row))));
+  }
+
+  /// Lists the revoked keys that wouldn't have expired yet, newest first.
+  ///
+  /// @param account empty for all accounts
+  static List<AccessKey> list(Records records, Optional<Account> account, long nowMillis) {
+    return records.stream(KIND, account.map(it -> it.id() + "/").orElse(""))
+        .map(Row::value)
+        .filter(key -> key.expiresMillis().orElse(Long.MAX_VALUE) > nowMillis)
+        .sorted(Comparator.comparingLong(AccessKey::createdMillis).reversed())
+        .toList();
+  }
+
+  /// The changes that forget some keys of an account.
+  static List<RecordChange> changesToForget(
+      Records records, Account account, Predicate<AccessKey> which) {
+    return records.stream(KIND, account.id() + "/")
+        .filter(row -> which.test(row.value()))
+        .map(row -> KIND.delete(row.key()))
+        .toList();
+  }
+}

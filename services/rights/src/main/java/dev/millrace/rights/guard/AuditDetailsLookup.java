@@ -1,0 +1,58 @@
+package dev.millrace.rights.guard;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.SourceRecords;
+import dev.millrace.net.Catalog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Looks up details that the audit log needs but that a call doesn't return. It checks no
+/// permissions. Thread-safe.
+record AuditDetailsLookup(Catalog catalog) {
+  /// Whether `ref` is the delete marker whose removal restores a file.
+  boolean hidesFile(ObjectRef ref) {
+    if (ref.version().isEmpty()) {
+      return false;
+    }
+    var request = new ListRequest(ref.bucket(), ref.key().value(), "", true, Optional.empty(), 2);
+    List<Listed> newest =
+        Failures.emptyOn(
+                ErrorCode.NO_SUCH_BUCKET,
+                () -> catalog.query(new CatalogQuery.ListObjects(request)).entries())
+            .orElse(List.of());
+    return newest.size() == 2
+        && newest.getFirst().deleteMarker()
+        && newest.getFirst().in(ref.bucket()).equals(ref)
+        && !newest.getLast().deleteMarker()
+        && newest.getLast().key().equals(ref.key());
+  }
+
+  /// Fails with NO_SUCH_BUCKET, NO_SUCH_KEY or NO_SUCH_VERSION if the version does not exist.
+  boolean isMarker(ObjectRef ref) {
+    return catalog.query(new CatalogQuery.GetVersion(ref)) instanceof DeleteMarker;
+  }
+
+  /// The versions that a job reads or, if it reuses a result, that the result was computed from.
+  /// Empty if the catalog query fails.
+  Optional<List<ObjectRef>> inputs(JobInfo job) {
+    try {
+      JobSpec spec =
+          catalog.query(new CatalogQuery.GetJob(job.reusedFrom().orElse(job.id()))).spec();
+      List<ObjectRef> all = new ArrayList<>(spec.inputs());
+      all.addAll(SourceRecords.furtherFiles(spec.program()));
+      return Optional.of(all);
+    } catch (MillraceException _) {
+      return Optional.empty();
+    }
+  }
+}

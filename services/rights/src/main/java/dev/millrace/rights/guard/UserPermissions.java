@@ -1,0 +1,175 @@
+package dev.millrace.rights.guard;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Grant;
+import dev.millrace.client.access.Right;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
+import dev.millrace.model.NotFoundErrors;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Decides what one ordinary user may do with which keys. Grants apply only to ordinary buckets. In
+/// Millrace's system buckets, a user has exactly these permissions:
+///
+/// | bucket | keys | permissions |
+/// |---|---|---|
+/// | `.inputs`, `.programs` | those that start with the account id and `:` | read, write, delete |
+/// | `.results` | those that start with the id of one of the user's jobs | read, delete, share |
+/// | `.logs` | the same | read |
+final class UserPermissions {
+  private static final Pattern JOB_ID = Pattern.compile("[0-9a-f]{32}");
+
+  /// The maximum number of jobs that one listing of results or logs may cover.
+  private static final int LISTED_JOBS = 50_000;
+
+  private final Caller caller;
+  private final JobOwners owners;
+  private final AuditTrail trail;
+
+  UserPermissions(AuditTrail trail, JobOwners owners) {
+    this.caller = trail.caller();
+    this.trail = trail;
+    this.owners = owners;
+  }
+
+  Caller caller() {
+    return caller;
+  }
+
+  boolean owns(JobId job) {
+    return owners.owns(caller, job);
+  }
+
+  /// @param key a key, or a prefix to check the permission for all keys that start with it
+  boolean may(Right right, BucketName bucket, String key) {
+    // A restricted token has only its grants, because the account's jobs may have read files
+    // outside them.
+    if (!bucket.system() || caller.limit().isPresent()) {
+      return caller.may(right, bucket, key);
+    }
+    if (isPersonal(bucket)) {
+      return right != Right.SHARE && key.startsWith(personalPrefix());
+    }
+    boolean ofOwner =
+        bucket.equals(BucketName.RESULTS)
+            ? right != Right.WRITE
+            : bucket.equals(BucketName.LOGS) && right == Right.READ;
+    return ofOwner && job(key).filter(this::owns).isPresent();
+  }
+
+  /// Checks a permission, and returns the actual key that the user's key maps to.
+  ///
+  /// @throws MillraceException an error that doesn't depend on whether the key exists:
+  ///   NO_SUCH_BUCKET if the user has no permissions in the bucket, NO_SUCH_KEY for results and
+  ///   logs, and otherwise ACCESS_DENIED
+  String require(Right right, BucketName bucket, String named) {
+    String key = resolvePrivateKey(bucket, named);
+    if (may(right, bucket, key)) {
+      return key;
+    }
+    trail.refused(right, bucket, key);
+    requireVisible(bucket);
+    if (isOfJobs(bucket) && right != Right.WRITE && !may(Right.READ, bucket, key)) {
+      throw NotFoundErrors.object(bucket, key);
+    }
+    throw AccessErrors.missingPermission(right, bucket, key);
+  }
+
+  ObjectKey require(Right right, BucketName bucket, ObjectKey named) {
+    return isPersonal(bucket) || !may(right, bucket, named.value())
+        ? new ObjectKey(require(right, bucket, named.value()))
+        : named;
+  }
+
+  ObjectRef require(Right right, ObjectRef named) {
+    return new ObjectRef(
+        named.bucket(), require(right, named.bucket(), named.key()), named.version());
+  }
+
+  /// Maps a key in `.inputs` or `.programs` into the user's private prefix, unless it is already
+  /// there. Clients therefore don't need to know their account id, and nobody can find or replace
+  /// another user's files.
+  String resolvePrivateKey(BucketName bucket, String named) {
+    return isPersonal(bucket) && !named.startsWith(personalPrefix())
+        ? personalPrefix() + named
+        : named;
+  }
+
+  boolean canSee(BucketName bucket) {
+    return (bucket.system() && caller.limit().isEmpty())
+        ? isPersonal(bucket) || isOfJobs(bucket)
+        : grants(bucket).findAny().isPresent();
+  }
+
+  void requireVisible(BucketName bucket) {
+    if (!canSee(bucket)) {
+      throw AccessErrors.noSuchBucket(bucket);
+    }
+  }
+
+  /// Returns the parts of a bucket under `prefix` on which the user has some permission. Use it for
+  /// a prefix that the user may not read as a whole.
+  List<VisibleListing.Part> partsUnder(BucketName bucket, String prefix) {
+    Stream<VisibleListing.Part> parts;
+    if (!bucket.system()) {
+      parts =
+          grants(bucket)
+              .map(grant ->
+                  new VisibleListing.Part(grant.prefix(), grant.rights().contains(Right.READ)));
+    } else if (job(prefix).isEmpty()) {
+      parts = partsOfJobs(bucket, prefix).stream();
+    } else {
+      parts = Stream.empty();
+    }
+    return parts.filter(part -> part.prefix().startsWith(prefix)).toList();
+  }
+
+  private List<VisibleListing.Part> partsOfJobs(BucketName bucket, String prefix) {
+    List<VisibleListing.Part> parts =
+        owners
+            .jobsOf(caller)
+            .filter(job ->
+                bucket.equals(BucketName.LOGS) || bucket.equals(job.job().spec().outputBucket()))
+            .map(job -> new VisibleListing.Part(job.job().id().toString(), true))
+            .filter(part -> part.prefix().startsWith(prefix))
+            .limit(LISTED_JOBS + 1L)
+            .toList();
+    if (parts.size() > LISTED_JOBS) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE,
+          "listing of %s: it would cover more than %s of your jobs: use a job ID, or the start of one, as the prefix"
+              .formatted(bucket, LISTED_JOBS));
+    }
+    return parts;
+  }
+
+  private Stream<Grant> grants(BucketName bucket) {
+    return caller.grants().stream()
+        .filter(grant -> grant.bucket().equals(bucket.value()) && !grant.rights().isEmpty());
+  }
+
+  private String personalPrefix() {
+    return caller.id() + ":";
+  }
+
+  private static boolean isPersonal(BucketName bucket) {
+    return bucket.equals(BucketName.INPUTS) || bucket.equals(BucketName.PROGRAMS);
+  }
+
+  private static boolean isOfJobs(BucketName bucket) {
+    return bucket.equals(BucketName.RESULTS) || bucket.equals(BucketName.LOGS);
+  }
+
+  private static Optional<JobId> job(String key) {
+    Matcher id = JOB_ID.matcher(key);
+    return id.lookingAt() ? Optional.of(JobId.parse(id.group())) : Optional.empty();
+  }
+}

@@ -1,0 +1,24 @@
+package dev.millrace.rights.review;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.client.operation.AccessOperations.AccessEntry;
+import dev.millrace.model.Sha256;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// One way in which someone can access files, as found by a review.
+///
+/// @param concerns tests, given an account name, whether the entry admits that account or is a link
+///   that it created
+/// @param end revokes the access; present if the entry has an id
+public record AccessFinding(AccessEntry entry, Predicate<String> concerns, Optional<Runnable> end) {
+  private static final int ID_CHARS = 12;
+
+  /// Derives an id that stays the same as long as these parts do.
+  public static Optional<String> id(Object... parts) {
+    return Optional.of(
+        Sha256.of(List.of(parts).toString().getBytes(UTF_8)).toString().substring(0, ID_CHARS));
+  }
+}

@@ -1,0 +1,263 @@
+package dev.millrace.rights.review;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.ClusterAdmin;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Grant;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.access.Role;
+import dev.millrace.client.operation.AccessOperations.AccessEntry;
+import dev.millrace.client.operation.AccessOperations.Basis;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.AccountOperations.Group;
+import dev.millrace.client.operation.AccountOperations.User;
+import dev.millrace.client.operation.BackupOperations;
+import dev.millrace.client.operation.LinkOperations;
+import dev.millrace.client.operation.LinkOperations.Link;
+import dev.millrace.client.operation.LinkOperations.ListLinks;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.VolunteerOperations;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.cluster.ClientKey;
+import dev.millrace.model.cluster.ClientRight;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// One search for everyone who has access to a place, or to all buckets. Not thread-safe.
+final class AccessReview {
+  private static final Set<Right> ALL = EnumSet.allOf(Right.class);
+
+  private final Caller reviewer;
+  private final Millrace millrace;
+  private final S3Findings s3;
+  private final Optional<ReviewTarget> reviewTarget;
+  private final List<ReviewTarget> reviewTargets;
+  private final List<User> users;
+  private final Map<String, String> names;
+
+  /// @param millrace acts with the permissions of the reviewer, who is an administrator
+  AccessReview(Caller reviewer, Millrace millrace, S3Findings s3, Optional<String> place) {
+    this.reviewer = reviewer;
+    this.millrace = millrace;
+    this.s3 = s3;
+    this.reviewTarget = place.map(text -> ReviewTarget.parse(text, millrace.files()));
+    this.reviewTargets =
+        this.reviewTarget
+            .map(List::of)
+            .orElseGet(() ->
+                millrace.files().buckets().stream().map(it -> ReviewTarget.of(it.name())).toList());
+    this.users = millrace.call(AccountOperations.LIST_USERS, Operation.NONE).users();
+    this.names = users.stream().collect(Collectors.toMap(User::id, User::name));
+  }
+
+  void requireAccount(String name) {
+    if (!names.containsValue(name)) {
+      throw new MillraceException(
+          ErrorCode.NO_SUCH_RECORD,
+          "account '%s': no such account: run 'millrace users ls' to list them"
+              .formatted(Text.printable(name)));
+    }
+  }
+
+  Stream<AccessFinding> all() {
+    return Stream.of(ofS3(), ofLinks(), ofAccounts(), ofMachines(), ofBackups())
+        .flatMap(Function.identity());
+  }
+
+  Stream<AccessFinding> ofS3() {
+    return reviewTargets.stream().flatMap(it -> s3.at(it, reviewer, names).stream());
+  }
+
+  List<String> denials() {
+    return Stream.concat(
+            reviewTargets.stream().flatMap(it -> s3.denials(it, names).stream()),
+            users.stream().flatMap(this::denials))
+        .toList();
+  }
+
+  private Stream<String> denials(User user) {
+    return s3.ofAccount(user, reviewTargets).stream()
+        .filter(it -> !it.allows())
+        .map(it -> user.name() + " is denied " + Right.words(it.rights()) + " by " + it.detail())
+        .distinct();
+  }
+
+  private boolean overlaps(String bucket, String path) {
+    return reviewTarget.map(it -> it.overlaps(bucket, path)).orElse(true);
+  }
+
+  private Stream<AccessFinding> ofAccounts() {
+    List<AccessFinding> found = new ArrayList<>();
+    found.add(other(Caller.HOME.name(), Basis.ROLE, ALL, "", "whoever has the home or its token"));
+    reviewTarget
+        .filter(it -> it.bucket().system())
+        .ifPresent(it ->
+            found.add(
+                other(
+                    "(each account)",
+                    Basis.RIGHT,
+                    ALL,
+                    it.bucket() + "/",
+                    "at most the files of its own jobs")));
+    List<Group> groups = millrace.call(AccountOperations.LIST_GROUPS, Operation.NONE).groups();
+    for (User user : users) {
+      if (user.role() == Role.ADMINISTRATOR) {
+        found.add(of(user, Basis.ROLE, ALL, "", "administrator"));
+      }
+      found.addAll(of(user, Basis.RIGHT, user.grants(), "own right"));
+      s3.ofAccount(user, reviewTargets).stream()
+          .filter(S3Findings.AccountRule::allows)
+          .forEach(it ->
+              found.add(
+                  of(
+                      user,
+                      Basis.RIGHT,
+                      it.rights(),
+                      it.where(),
+                      it.detail(),
+                      Optional.of(it.policy()))));
+      groups.stream()
+          .filter(group -> user.groups().contains(group.name()))
+          .forEach(group ->
+              found.addAll(of(user, Basis.GROUP, group.grants(), "member of " + group.name())));
+    }
+    return found.stream();
+  }
+
+  private List<AccessFinding> of(User user, Basis by, List<Grant> grants, String detail) {
+    return grants.stream()
+        .filter(it -> overlaps(it.bucket(), it.prefix()))
+        .map(it -> of(user, by, it.rights(), it.bucket() + "/" + it.prefix(), detail))
+        .toList();
+  }
+
+  private static AccessFinding of(
+      User user, Basis by, Set<Right> rights, String where, String detail) {
+    return of(user, by, rights, where, detail, Optional.empty());
+  }
+
+  private static AccessFinding of(
+      User user,
+      Basis by,
+      Set<Right> rights,
+      String where,
+      String detail,
+      Optional<String> policy) {
+    Optional<String> suspended =
+        user.active()
+            ? Optional.empty()
+            : Optional.of("the account is " + (user.enabled() ? "suspended" : "disabled"));
+    return new AccessFinding(
+        new AccessEntry(
+            Optional.empty(), user.name(), by, rights, where, detail, suspended, policy),
+        user.name()::equals,
+        Optional.empty());
+  }
+
+  private static AccessFinding other(
+      String who, Basis by, Set<Right> rights, String where, String detail) {
+    return new AccessFinding(
+        new AccessEntry(Optional.empty(), who, by, rights, where, detail, Optional.empty()),
+        _ -> false,
+        Optional.empty());
+  }
+
+  private Stream<AccessFinding> ofLinks() {
+    List<AccessFinding> found = new ArrayList<>();
+    Optional<String> after = Optional.empty();
+    do {
+      var page = millrace.call(LinkOperations.LIST_LINKS, new ListLinks(true, after));
+      page.links().stream()
+          .filter(link ->
+              link.state() != LinkOperations.State.EXPIRED
+                  && link.state() != LinkOperations.State.USED_UP)
+          .forEach(link ->
+              link.places().stream()
+                  .filter(it -> overlaps(it.bucket().value(), it.path()))
+                  .forEach(it -> found.add(of(link, it))));
+      after = page.next();
+    } while (after.isPresent());
+    return found.stream();
+  }
+
+  private AccessFinding of(Link link, KeyScope scope) {
+    String detail =
+        (link.recipient().isPresent()
+                ? "shared by "
+                : link.uploads().isPresent() ? "for uploads, made by " : "made by ")
+            + link.user()
+            + (link.hasPassword() ? ", with a password" : "")
+            + link.expiresMillis()
+                .map(end -> ", until " + Instant.ofEpochSecond(end / 1000))
+                .orElse(", without an end");
+    Optional<String> suspended =
+        link.state() != LinkOperations.State.ACTIVE
+            ? Optional.of("its creator lacks the right, or its file is gone")
+            : Optional.empty();
+    return new AccessFinding(
+        new AccessEntry(
+            Optional.of(link.id()),
+            link.recipient().orElse("(whoever has the link)"),
+            Basis.LINK,
+            link.rights(),
+            scope.toString(),
+            detail,
+            suspended),
+        name -> name.equals(link.user()) || link.recipient().equals(Optional.of(name)),
+        Optional.of(
+            () -> millrace.call(LinkOperations.REVOKE_LINK, new LinkOperations.LinkId(link.id()))));
+  }
+
+  private Stream<AccessFinding> ofBackups() {
+    return millrace.call(BackupOperations.STATUS, Operation.NONE).targets().stream()
+        .map(it ->
+            other(
+                "(whoever has the recovery key)",
+                Basis.BACKUP,
+                Set.of(Right.READ),
+                "",
+                "the snapshots at " + it.target()));
+  }
+
+  private Stream<AccessFinding> ofMachines() {
+    ClusterAdmin cluster = millrace.admin().cluster();
+    List<ClientKey> keys = cluster.status().isPresent() ? cluster.clientKeys() : List.of();
+    return Stream.concat(
+        keys.stream().map(AccessReview::of),
+        millrace.call(VolunteerOperations.LIST_VOLUNTEERS, Operation.NONE).buckets().stream()
+            .filter(bucket -> overlaps(bucket.value(), ""))
+            .map(bucket ->
+                other(
+                    "(volunteers)",
+                    Basis.VOLUNTEERS,
+                    Set.of(Right.READ),
+                    bucket + "/",
+                    "the pieces of jobs that ask for volunteers")));
+  }
+
+  /// A client that works on jobs gets their inputs.
+  private static AccessFinding of(ClientKey key) {
+    Set<Right> rights =
+        key.rights().stream()
+            .map(it -> it == ClientRight.WRITE ? Right.WRITE : Right.READ)
+            .collect(Collectors.toSet());
+    return other(
+        "(client " + key.name() + ")",
+        Basis.CLIENT_KEY,
+        rights,
+        "",
+        "key " + key.id() + " for " + new TreeSet<>(key.rights()));
+  }
+}

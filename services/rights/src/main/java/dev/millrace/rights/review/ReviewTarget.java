@@ -1,0 +1,59 @@
+package dev.millrace.rights.review;
+
+import dev.millrace.client.Files;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ListRequest;
+import java.util.Optional;
+
+/// The file or folder in one bucket that an access review examines.
+///
+/// @param key the key of a single file, which need not exist
+/// @param folder a prefix that is empty or ends with `/`
+public record ReviewTarget(BucketName bucket, Optional<String> key, Optional<String> folder) {
+  static ReviewTarget of(BucketName bucket) {
+    return new ReviewTarget(bucket, Optional.empty(), Optional.of(""));
+  }
+
+  public static ReviewTarget of(KeyScope scope) {
+    Optional<String> path = Optional.of(scope.path());
+    return scope.folder()
+        ? new ReviewTarget(scope.bucket(), Optional.empty(), path)
+        : new ReviewTarget(scope.bucket(), path, Optional.empty());
+  }
+
+  /// Reads `BUCKET[/PATH]`. A path without a final `/` also means a folder, unless it is a file.
+  ///
+  /// @throws MillraceException NO_SUCH_BUCKET, INVALID_BUCKET_NAME
+  static ReviewTarget parse(String text, Files files) {
+    String[] parts = text.replaceFirst("^(mr|s3)://", "").split("/", 2);
+    var bucket = new BucketName(parts[0]);
+    String path = parts.length > 1 ? parts[1] : "";
+    boolean file =
+        files.list(new ListRequest(bucket, path, "", true, Optional.empty(), 1)).entries().stream()
+            .anyMatch(it -> it.key().value().equals(path));
+    return isFolder(path)
+        ? new ReviewTarget(bucket, Optional.empty(), Optional.of(path))
+        : new ReviewTarget(
+            bucket, Optional.of(path), file ? Optional.empty() : Optional.of(path + "/"));
+  }
+
+  private static boolean isFolder(String path) {
+    return path.isEmpty() || path.endsWith("/");
+  }
+
+  /// The prefix that all keys of this place share.
+  public String prefix() {
+    return key.or(() -> folder).orElseThrow();
+  }
+
+  public boolean contains(String other) {
+    return key.filter(other::equals).isPresent() || folder.filter(other::startsWith).isPresent();
+  }
+
+  /// Whether the place has a file in common with a key, or with a folder.
+  boolean overlaps(String otherBucket, String path) {
+    return bucket.value().equals(otherBucket)
+        && (contains(path) || (isFolder(path) && prefix().startsWith(path)));
+  }
+}

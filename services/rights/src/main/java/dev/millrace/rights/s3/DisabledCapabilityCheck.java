@@ -1,0 +1,101 @@
+package dev.millrace.rights.s3;
+
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Capability;
+import dev.millrace.client.s3.Acl;
+import dev.millrace.client.s3.BucketAccess;
+import dev.millrace.client.s3.BucketAccess.PublicAccessBlock;
+import dev.millrace.client.s3.S3Action;
+import dev.millrace.model.BucketName;
+import dev.millrace.rights.accounts.DisabledCapabilities;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Rejects the S3 requests that need a capability which an administrator has disabled, whatever
+/// permissions and policies allow. All rejections are ACCESS_DENIED. Thread-safe.
+record DisabledCapabilityCheck(DisabledCapabilities disabledCapabilities) {
+  /// An account that may not destroy versions can't grant these actions in a policy, because it
+  /// could grant them to itself.
+  private static final List<S3Action> DESTROYING =
+      List.of(
+          S3Action.DELETE_OBJECT_VERSION,
+          S3Action.PUT_LIFECYCLE_CONFIGURATION,
+          S3Action.PUT_BUCKET_VERSIONING,
+          S3Action.PUT_BUCKET_POLICY);
+
+  /// @param hasBytes whether the action names a version that is not a delete marker
+  void ofAction(Caller caller, S3Action action, BooleanSupplier hasBytes) {
+    if (action == S3Action.PUT_LIFECYCLE_CONFIGURATION
+        || (action == S3Action.DELETE_OBJECT_VERSION
+            && disabledCapabilities.from(caller, Capability.DESTROY)
+            && hasBytes.getAsBoolean())) {
+      require(caller, Capability.DESTROY);
+    }
+    boolean owning =
+        switch (action.need()) {
+          case OWNER -> !action.policyName().startsWith("s3:Get");
+          case OBJECT_OWNER, SHARE -> true;
+          case WRITE -> action == S3Action.PUT_OBJECT_RETENTION;
+          case ACCOUNT, ANY_RIGHT, LIST, WRITE_PREFIX, READ, DELETE -> false;
+        };
+    if (owning) {
+      require(caller, Capability.OWNING);
+    }
+  }
+
+  void ofAcl(Caller caller, Acl acl) {
+    if (acl.grantsToGroup()) {
+      require(caller, Capability.PUBLIC);
+    }
+    if (acl.grantsToOthers()) {
+      require(caller, Capability.OWNING);
+    }
+  }
+
+  /// Checks a change to a bucket's access rules. Any change to a public policy may expose more, and
+  /// so may lifting a public access block.
+  ///
+  /// @param asAtMinio whether `DeleteObject` in the policy also removes versions
+  void ofChange(
+      Caller caller,
+      BucketName bucket,
+      BucketAccess before,
+      BucketAccess after,
+      boolean asAtMinio) {
+    List<Policy.Statement> next = statements(bucket, after);
+    boolean opens =
+        !next.equals(statements(bucket, before))
+            && next.stream().anyMatch(Policy.Statement::isOpen);
+    boolean unblocks =
+        Stream.<Predicate<PublicAccessBlock>>of(
+                PublicAccessBlock::ignorePublicAcls, PublicAccessBlock::restrictPublicBuckets)
+            .anyMatch(flag -> before.blocks(flag) && !after.blocks(flag));
+    if (!next.equals(statements(bucket, before))
+        && next.stream()
+            .anyMatch(it ->
+                it.allows()
+                    && (DESTROYING.stream().anyMatch(it::has)
+                        || (asAtMinio && it.has(S3Action.DELETE_OBJECT))))) {
+      require(caller, Capability.DESTROY);
+    }
+    if (opens || unblocks) {
+      require(caller, Capability.PUBLIC);
+    }
+  }
+
+  private static List<Policy.Statement> statements(BucketName bucket, BucketAccess access) {
+    return access
+        .policy()
+        .map(it -> AccessRules.parse(bucket, it))
+        .orElse(Policy.NONE)
+        .statements();
+  }
+
+  void require(Caller caller, Capability capability) {
+    if (disabledCapabilities.from(caller, capability)) {
+      throw DisabledCapabilities.refusal(capability);
+    }
+  }
+}

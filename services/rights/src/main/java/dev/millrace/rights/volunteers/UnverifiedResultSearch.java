@@ -1,0 +1,267 @@
+package dev.millrace.rights.volunteers;
+
+import static dev.millrace.rights.volunteers.UncheckedJobs.HISTORIES;
+import static dev.millrace.rights.volunteers.UncheckedJobs.INDEX;
+import static dev.millrace.rights.volunteers.UncheckedJobs.SOURCES;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.Text;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.model.cluster.LedgerReport;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.model.tool.ToolCommand;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.rights.volunteers.UncheckedJobs.Entry;
+import dev.millrace.rights.volunteers.UncheckedJobs.History;
+import dev.millrace.rights.volunteers.UncheckedJobs.Sources;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// Finds current files that contain unverified output from a suspended volunteer. It runs on the
+/// leader. Thread-safe.
+///
+/// For each suspended volunteer, it cycles through the [index of its jobs][UncheckedJobs], one page
+/// at a time, and asks the catalog for each job's files. This also finds copies and restored
+/// versions. It pauses while it has [#NAMED_JOBS] jobs to report. A new leader starts again from
+/// the beginning.
+public final class UnverifiedResultSearch {
+
+  static final int NAMED_JOBS = 10;
+  static final int PAGE_JOBS = 100;
+
+  private static final String ALERT = "results-unchecked/";
+
+  /// The search for the results of one suspended volunteer.
+  private static final class Search {
+    private final Map<JobId, Problem> problems = new LinkedHashMap<>();
+    private final Map<JobId, Entry> named = new LinkedHashMap<>();
+    private final String name;
+    private Optional<JobId> indexedUpTo = Optional.empty();
+    private Optional<String> cursor = Optional.empty();
+
+    /// Whether the search has seen each job once.
+    private boolean complete;
+
+    Search(String name) {
+      this.name = name;
+    }
+
+    boolean pending() {
+      return !complete && named.size() < NAMED_JOBS;
+    }
+  }
+
+  private final Catalog catalog;
+  private final Records records;
+  private final VolunteerRecords volunteers;
+
+  @GuardedBy("this")
+  private final Map<String, Search> searches = new TreeMap<>();
+
+  @GuardedBy("this")
+  private Optional<String> sweptUpTo = Optional.empty();
+
+  public UnverifiedResultSearch(Catalog catalog) {
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+    this.volunteers = new VolunteerRecords(catalog);
+  }
+
+  /// Finishes the running searches, and removes some of the records of jobs that no longer exist.
+  public void step() {
+    finishSearches();
+    sweep();
+  }
+
+  private void finishSearches() {
+    boolean pending;
+    do {
+      pending = advance();
+    } while (pending && !Thread.currentThread().isInterrupted());
+  }
+
+  /// Advances each search by one page, and returns the problems found so far.
+  public synchronized List<Problem> problems() {
+    advance();
+    List<Problem> problems = new ArrayList<>();
+    for (Search search : searches.values()) {
+      problems.addAll(search.problems.values());
+      if (search.named.size() == NAMED_JOBS) {
+        problems.add(
+            new Problem(
+                "more results may contain unverified output from " + who(search),
+                "fix the results listed above, then run 'millrace health' again",
+                false));
+      } else if (!search.complete) {
+        problems.add(
+            new Problem(
+                "still searching for unverified results from " + who(search),
+                "run 'millrace health' again in a minute",
+                false));
+      }
+    }
+    return problems;
+  }
+
+  /// Returns the report with these problems added at the start.
+  ///
+  /// @param current whether to finish the searches first, however long that takes
+  public LedgerReport addTo(LedgerReport report, boolean current) {
+    if (current) {
+      finishSearches();
+    }
+    return new LedgerReport(
+        report.redundancy(),
+        Stream.concat(problems().stream(), report.problems().stream()).toList());
+  }
+
+  /// Adds an alert for each volunteer with such results, based on the last call to [#problems]. An
+  /// alert isn't resolved while its search is unfinished.
+  ///
+  /// @param before the alerts that were active so far
+  public synchronized Map<String, String> addTo(
+      Map<String, String> others, Map<String, String> before) {
+    Map<String, String> alerts = new HashMap<>(others);
+    for (Search search : searches.values()) {
+      String key = ALERT + search.name;
+      if (!search.problems.isEmpty()) {
+        Problem first = search.problems.values().iterator().next();
+        alerts.put(
+            key,
+            first.what() + ": " + first.remedy() + ". Run 'millrace health' to list any others");
+      } else if (!search.complete && before.containsKey(key)) {
+        alerts.putIfAbsent(key, before.get(key));
+      }
+    }
+    return alerts;
+  }
+
+  /// @return whether a search has more to do
+  private synchronized boolean advance() {
+    boolean pending = false;
+    for (Row<History> row : volunteers.suspended()) {
+      Search search = searches.computeIfAbsent(row.key(), _ -> new Search(row.value().name()));
+      if (row.value().indexed() || indexOlderJobs(row, search)) {
+        List.copyOf(search.named.entrySet())
+            .forEach(entry -> look(search, entry.getKey(), entry.getValue()));
+        searchPage(row.key(), search);
+      }
+      pending |= search.pending();
+    }
+    return pending;
+  }
+
+  private void searchPage(String volunteer, Search search) {
+    String prefix = UncheckedJobs.key(volunteer, "");
+    Page<Row<Entry>> page = records.list(INDEX, prefix, search.cursor, PAGE_JOBS);
+    for (Row<Entry> row : page.entries()) {
+      if (search.named.size() == NAMED_JOBS) {
+        search.complete = false;
+        return;
+      }
+      look(search, JobId.parse(row.key().substring(prefix.length())), row.value());
+      search.cursor = Optional.of(row.key());
+    }
+    if (page.last()) {
+      search.cursor = Optional.empty();
+      search.complete = true;
+    }
+  }
+
+  private void look(Search search, JobId job, Entry entry) {
+    Page<StoredVersion> files = catalog.query(new CatalogQuery.FindJobFile(job));
+    if (files.entries().isEmpty()) {
+      search.named.remove(job);
+      search.problems.remove(job);
+      return;
+    }
+    StoredVersion file = files.entries().getFirst();
+    String name = file.bucket() + "/" + file.key();
+    search.named.put(job, entry);
+    search.problems.put(
+        job,
+        new Problem(
+            Text.printable(name)
+                + (files.last() ? "" : " and other files")
+                + " may be wrong: job "
+                + job
+                + (entry.certain()
+                    ? " used unverified output from "
+                    : " from release 0.2 used unverified output, possibly from ")
+                + who(search),
+            "compute it again with: millrace verify --replace " + ToolCommand.quoted(name),
+            false));
+  }
+
+  private static String who(Search search) {
+    return "the suspended volunteer '" + search.name + "'";
+  }
+
+  /// Indexes one page of the jobs that didn't record their volunteers.
+  ///
+  /// @return whether it was the last page
+  private boolean indexOlderJobs(Row<History> row, Search search) {
+    History history = row.value();
+    Page<Job> page = catalog.query(new CatalogQuery.ListJobs(search.indexedUpTo, PAGE_JOBS));
+    for (Job job : page.entries()) {
+      if (job.endedMillis() >= history.createdMillis()
+          && job.provenance().filter(from -> from.volunteers().unchecked() > 0).isPresent()) {
+        Sources known =
+            records
+                .get(SOURCES, job.id().toString())
+                .map(Row::value)
+                .orElse(new Sources(List.of(), false));
+        if (!known.certain()) {
+          List<String> all =
+              Stream.concat(known.volunteers().stream(), Stream.of(row.key())).distinct().toList();
+          records.change(UncheckedJobs.put(job.id(), new Sources(all, false)));
+        }
+      }
+      search.indexedUpTo = Optional.of(job.id());
+    }
+    if (page.last()) {
+      records.change(
+          HISTORIES.put(
+              row.key(), new History(history.name(), history.createdMillis(), true, true)));
+    }
+    return page.last();
+  }
+
+  private synchronized void sweep() {
+    Page<Row<Sources>> page = records.list(SOURCES, "", sweptUpTo, PAGE_JOBS);
+    List<JobId> jobs = page.entries().stream().map(row -> JobId.parse(row.key())).toList();
+    Set<JobId> inUse = catalog.query(new CatalogQuery.JobsInUse(jobs));
+    for (Row<Sources> row : page.entries()) {
+      JobId job = JobId.parse(row.key());
+      if (!inUse.contains(job) && isForgotten(job)) {
+        List<RecordChange> changes =
+            new ArrayList<>(UncheckedJobs.unindex(job, row.value(), List.of()));
+        changes.add(SOURCES.delete(row.key()));
+        records.change(changes);
+      }
+    }
+    sweptUpTo = page.last() ? Optional.empty() : Optional.of(page.entries().getLast().key());
+  }
+
+  private boolean isForgotten(JobId job) {
+    return Failures.emptyOn(
+            ErrorCode.NO_SUCH_JOB, () -> catalog.query(new CatalogQuery.GetJob(job)))
+        .isEmpty();
+  }
+}

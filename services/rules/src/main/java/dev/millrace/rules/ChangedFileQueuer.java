@@ -1,0 +1,248 @@
+package dev.millrace.rules;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.catalog.FeedEntry;
+import dev.millrace.records.DeltaTables;
+import dev.millrace.records.Row;
+import dev.millrace.records.feed.Feed;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// Queues the files whose contents or outputs have changed. It reads the change feed, and falls
+/// back to a listing if the feed doesn't go back far enough. Queueing a file twice is harmless. Not
+/// thread-safe.
+record ChangedFileQueuer(
+    RuleParts parts,
+    StoredRule rule,
+    TrackedFileStore trackedFiles,
+    RuleAction action,
+    OutputOwnership ownership,
+    Caller owner) {
+  /// The maximum number of feed pages and listing pages per step, so that jobs can start while a
+  /// backlog is being read.
+  private static final int PAGES = 10;
+
+  void run() {
+    for (BucketName bucket : rule.buckets()) {
+      int pages = 0;
+      while (pages < PAGES && readPage(bucket)) {
+        pages++;
+      }
+      if (pages > 0) {
+        parts.feed(bucket).trim();
+      }
+    }
+    Optional<String> software = action.software();
+    if (!software.equals(trackedFiles.progress().software())) {
+      trackedFiles.commit(trackedFiles.progress().withSoftware(software).rescanning());
+    }
+    for (int page = 0; page < PAGES && trackedFiles.progress().scanAfter().isPresent(); page++) {
+      scanPage(trackedFiles.progress().scanAfter().orElseThrow());
+    }
+  }
+
+  /// @return whether there was a page to read
+  private boolean readPage(BucketName bucket) {
+    Feed feed = parts.feed(bucket);
+    Row<Long> cursor =
+        feed.cursor(rule.subscriber())
+            .orElseThrow(() ->
+                new MillraceException(
+                    ErrorCode.NO_SUCH_RECORD,
+                    "rule: its removal is not finished: run 'millrace rules rm %s'"
+                        .formatted(rule.name())));
+    Feed.Batch batch = feed.read(cursor.value(), Limits.PAGE_ENTRIES);
+    if (batch.end() == cursor.value()) {
+      return false;
+    }
+    RuleScope scope = rule.scope();
+    List<FeedEntry> changes =
+        batch.entries().stream().filter(entry -> scope.changesInput(bucket, entry)).toList();
+    List<TrackedFile> files = new ArrayList<>();
+    RuleParts.lookUp(changes, this::changedBy).forEach(files::addAll);
+    if (action.hasSets()) {
+      RuleParts.lookUp(
+              changes.stream().map(FeedEntry::key).distinct().toList(),
+              key ->
+                  trackedFiles
+                      .dependents(key)
+                      .flatMap(it -> trackedFiles.file(it).stream())
+                      .toList())
+          .forEach(files::addAll);
+    }
+    List<FeedEntry> written =
+        batch.entries().stream()
+            .filter(entry -> scope.changesOutput(bucket, entry))
+            .filter(entry ->
+                entry.type().deletes()
+                    || trackedFiles.progress().jobs().stream()
+                        .noneMatch(it -> wrote(it.job(), entry)))
+            .toList();
+    RuleParts.lookUp(written, this::affectedBy).forEach(files::addAll);
+    queue(files);
+    List<FeedEntry> commits =
+        batch.entries().stream().filter(entry -> scope.commitsToInput(bucket, entry)).toList();
+    boolean followed = commits.isEmpty() || !rule.isQuery() || queueNamedIn(commits, bucket);
+    RuleProgress progress =
+        written.stream().anyMatch(entry -> entry.type().deletes())
+            ? trackedFiles.progress().withCohortDue()
+            : trackedFiles.progress();
+    trackedFiles.commit(
+        batch.missed() > 0 || !followed ? progress.rescanning() : progress,
+        List.of(Feed.advance(cursor, batch.end())));
+    return true;
+  }
+
+  /// Queues the files that commits of Delta tables add or remove.
+  ///
+  /// @return false when all files have to be checked instead
+  private boolean queueNamedIn(List<FeedEntry> commits, BucketName bucket) {
+    Set<ObjectKey> named = new HashSet<>();
+    BiConsumer<String, DeltaTables.State> note =
+        (key, _) ->
+            Failures.emptyOn(Failures.USER_ERRORS, () -> new ObjectKey(key))
+                .filter(it -> named.size() < Limits.PAGE_ENTRIES && action.takes(it))
+                .ifPresent(named::add);
+    for (FeedEntry commit : commits) {
+      if (!parts.deltaTables(bucket).changes(commit.key(), note)
+          || named.size() == Limits.PAGE_ENTRIES) {
+        return false;
+      }
+    }
+    Stream.concat(
+            named.stream().flatMap(this::filesOf),
+            trackedFiles.files(TrackedFile.State.INCOMPLETE).filter(TrackedFile::waitsForLog))
+        .gather(Gatherers.windowFixed(Limits.PAGE_ENTRIES))
+        .forEach(this::queue);
+    return true;
+  }
+
+  private List<TrackedFile> changedBy(FeedEntry entry) {
+    ObjectKey key = entry.key();
+    if (!action.takes(key)) {
+      return List.of();
+    }
+    if (!rule.options().eachVersion()) {
+      return List.of(TrackedFile.of(key));
+    }
+    TrackedFile version = TrackedFile.of(key, entry.version());
+    if (entry.type() == FeedEntry.Type.REMOVED
+        && MovedInputName.of(parts, rule.definition().bucket(), version).isPresent()) {
+      // The feed has a single entry for all versions of a moved file.
+      return trackedFiles
+          .filesNamed(KeyPaths.stem(key.value()))
+          .filter(file -> file.input().equals(key))
+          .toList();
+    }
+    return entry.type() == FeedEntry.Type.DELETE_MARKER_CREATED ? List.of() : List.of(version);
+  }
+
+  /// Returns the inputs whose output someone else has written or deleted. An input whose job failed
+  /// isn't retried for that reason.
+  private List<TrackedFile> affectedBy(FeedEntry entry) {
+    OutputNames names = ownership.names();
+    return names
+        .inputsOfFile(entry.key().value().substring(names.scope().output().path().length()))
+        .filter(file -> file.state() != TrackedFile.State.FAILED || file.job().isEmpty())
+        .filter(file ->
+            entry.type().deletes() || file.producer().filter(job -> wrote(job, entry)).isEmpty())
+        .toList();
+  }
+
+  private static boolean wrote(JobId job, FeedEntry entry) {
+    return JobVersions.isDerived(JobVersions.resultVersionId(job), entry.version());
+  }
+
+  /// Queues one page of a full scan. Files already in the ledger are included, because they may
+  /// have been deleted.
+  private void scanPage(String after) {
+    List<ObjectKey> listed =
+        parts
+            .versions()
+            .list(rule.scope().input(), false, Optional.of(after).filter(key -> !key.isEmpty()))
+            .map(Listed::key)
+            .limit(Limits.PAGE_ENTRIES)
+            .toList();
+    List<TrackedFile> known = trackedFiles.filesAfter(after).limit(Limits.PAGE_ENTRIES).toList();
+    List<ObjectKey> keys =
+        Stream.concat(listed.stream(), known.stream().map(TrackedFile::key))
+            .distinct()
+            .sorted(Comparator.comparing(ObjectKey::utf8, Arrays::compareUnsigned))
+            .limit(Limits.PAGE_ENTRIES)
+            .toList();
+    Set<ObjectKey> page = Set.copyOf(keys);
+    Stream.concat(
+            known.stream().filter(file -> page.contains(file.key())),
+            listed.stream().filter(page::contains).filter(action::takes).flatMap(this::filesOf))
+        .gather(Gatherers.windowFixed(2 * Limits.PAGE_ENTRIES))
+        .forEach(this::queue);
+    trackedFiles.commit(
+        trackedFiles
+            .progress()
+            .withScan(
+                keys.size() < Limits.PAGE_ENTRIES
+                    ? Optional.empty()
+                    : Optional.of(keys.getLast().value())));
+  }
+
+  private Stream<TrackedFile> filesOf(ObjectKey key) {
+    return rule.options().eachVersion()
+        ? parts
+            .versions()
+            .list(KeyScope.of(rule.definition().bucket(), key), true, Optional.empty())
+            .filter(version -> !version.deleteMarker())
+            .map(version -> TrackedFile.of(key, version.version()))
+        : Stream.of(TrackedFile.of(key));
+  }
+
+  /// @param files the records to store for files that aren't in the ledger yet
+  private void queue(List<TrackedFile> files) {
+    Set<ObjectKey> seen = new HashSet<>();
+    List<TrackedFileStore.Transition> transitions =
+        transitions(files.stream().filter(file -> seen.add(file.key())).toList());
+    var relocation = new OutputRelocation(parts, action, ownership, owner);
+    if (relocation.follow(transitions.stream().flatMap(it -> it.before().stream()).toList())) {
+      transitions =
+          transitions(
+                  files.stream()
+                      .filter(file -> seen.remove(file.key()))
+                      .map(TrackedFile::fresh)
+                      .toList())
+              .stream()
+              .filter(it ->
+                  it.before().isPresent()
+                      || !relocation.isPostponed(it.after().orElseThrow().key()))
+              .toList();
+    }
+    trackedFiles.apply(transitions);
+  }
+
+  private List<TrackedFileStore.Transition> transitions(List<TrackedFile> files) {
+    return RuleParts.lookUp(
+        files,
+        file -> {
+          Optional<TrackedFile> known = trackedFiles.file(file.key());
+          return new TrackedFileStore.Transition(
+              known, Optional.of(known.map(TrackedFile::changed).orElse(file)));
+        });
+  }
+}

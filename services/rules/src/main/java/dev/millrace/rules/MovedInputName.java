@@ -1,0 +1,62 @@
+package dev.millrace.rules;
+
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.MoveRecord;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The new name of a rule's input that was moved, with its whole history, since the rule last saw
+/// it.
+///
+/// @param sinceMillis the new value for [TrackedFile#seenMillis]
+record MovedInputName(KeyScope name, Optional<Long> sinceMillis) {
+  private static final Comparator<MoveRecord> IN_TIME =
+      Comparator.comparingLong(MoveRecord::timeMillis).thenComparingLong(MoveRecord::sequence);
+
+  /// Returns the new name of an input, if it was moved.
+  static Optional<MovedInputName> of(RuleParts parts, BucketName bucket, TrackedFile file) {
+    KeyScope old = KeyScope.of(bucket, file.input());
+    if (file.version().isEmpty() || movesFrom(parts, old).findAny().isEmpty()) {
+      return Optional.empty();
+    }
+    ObjectRef present =
+        MoveRecord.present(
+            parts.catalog()::query, new ObjectRef(bucket, file.input(), file.version()));
+    MovedInputName found =
+        file.seenMillis().isEmpty() || parts.versions().find(present).isPresent()
+            ? new MovedInputName(KeyScope.of(present.bucket(), present.key()), file.seenMillis())
+            : withoutVersion(parts, old, file.version().get(), file.seenMillis().get());
+    return Optional.of(found).filter(it -> !it.name.equals(old));
+  }
+
+  /// Follows moves by time when the version has been replaced or destroyed. Any move after the
+  /// version had the name must have taken its file.
+  private static MovedInputName withoutVersion(
+      RuleParts parts, KeyScope old, VersionId version, long seenMillis) {
+    long sinceMillis =
+        MoveRecord.arriving(parts.catalog()::query, old)
+            .filter(move -> move.whole() && move.versions().contains(version))
+            .mapToLong(MoveRecord::timeMillis)
+            .reduce(seenMillis, Math::max);
+    return Stream.iterate(
+            movesFrom(parts, old).filter(move -> move.timeMillis() > sinceMillis).min(IN_TIME),
+            Optional::isPresent,
+            last -> last.flatMap(move -> next(parts, move)))
+        .flatMap(Optional::stream)
+        .reduce((_, later) -> later)
+        .map(move -> new MovedInputName(move.to(), Optional.of(move.timeMillis())))
+        .orElse(new MovedInputName(old, Optional.of(seenMillis)));
+  }
+
+  private static Optional<MoveRecord> next(RuleParts parts, MoveRecord last) {
+    return movesFrom(parts, last.to()).filter(move -> IN_TIME.compare(move, last) > 0).min(IN_TIME);
+  }
+
+  private static Stream<MoveRecord> movesFrom(RuleParts parts, KeyScope name) {
+    return MoveRecord.movesFrom(parts.catalog()::query, name).filter(MoveRecord::whole);
+  }
+}

@@ -1,0 +1,201 @@
+package dev.millrace.rules;
+
+import static dev.millrace.records.UncheckedVersionLookup.unlessMissing;
+
+import dev.millrace.analyses.FileAnalyses;
+import dev.millrace.base.Limits;
+import dev.millrace.client.Files;
+import dev.millrace.client.operation.RuleOperations.RuleOrphans;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.rules.OutputSources.OutputSource;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// Finds a rule's outputs that no longer belong to any of its inputs. It scans the output folder,
+/// because each output records its input. Each instance serves one request.
+final class OrphanedOutputs {
+  /// The result of a recording that was moved out of the rule's folder.
+  record MovedRecording(String output, KeyScope recording) {}
+
+  private record OrphanFile(String output, StoredVersion version) {}
+
+  private final RuleParts parts;
+  private final OutputNames names;
+  private final RuleScope scope;
+  private final RuleAction action;
+  private final OutputSources sources;
+  private final FileAnalyses analyses;
+  private final List<OutputNames> neighbours;
+
+  OrphanedOutputs(
+      RuleParts parts, StoredRule rule, TrackedFileStore trackedFiles, RuleAction action) {
+    this.action = action;
+    this.parts = parts;
+    this.names = new OutputNames(rule, trackedFiles);
+    this.scope = names.scope();
+    this.sources = new OutputSources(parts);
+    this.analyses = new FileAnalyses(parts.catalog());
+    this.neighbours =
+        parts
+            .neighbours(rule)
+            .map(other -> new OutputNames(other, parts.trackedFiles(other)))
+            .toList();
+  }
+
+  /// Returns the results in the output folder whose recordings still exist outside the rule, and
+  /// have no other result from this rule.
+  Stream<MovedRecording> movedRecordings() {
+    return analyses.under(scope.output()).flatMap(analysis -> moved(analysis).stream());
+  }
+
+  private Optional<MovedRecording> moved(FileAnalyses.FileAnalysis analysis) {
+    return Optional.of(analysis.result().path().substring(scope.output().path().length()))
+        .filter(folder -> !folder.isEmpty())
+        .map(KeyPaths::stem)
+        .filter(output -> !isClaimed(output))
+        .flatMap(output ->
+            parts
+                .versions()
+                .computedBy(analysis.job())
+                .flatMap(spec -> sources.lastName(spec.inputs().getFirst()))
+                .filter(recording -> !recording.bucket().system() && !scope.selects(recording))
+                .map(recording -> new MovedRecording(output, recording)));
+  }
+
+  /// Lists the first page of outputs whose inputs were deleted, or were renamed and have another
+  /// output.
+  RuleOrphans list() {
+    return first(_ -> {});
+  }
+
+  /// Deletes the outputs that [#list] returns. Users' own files are kept.
+  RuleOrphans prune(Files files) {
+    return first(file -> {
+      var _ = unlessMissing(() -> files.delete(file.bucket(), file.key(), Optional.of(file.id())));
+    });
+  }
+
+  private RuleOrphans first(Consumer<StoredVersion> action) {
+    Set<String> outputs = new LinkedHashSet<>();
+    boolean all =
+        parts
+            .versions()
+            .current(scope.output())
+            .gather(Gatherers.windowFixed(Limits.PAGE_ENTRIES))
+            .flatMap(this::findInPage)
+            .allMatch(file -> {
+              if (outputs.size() == Limits.PAGE_ENTRIES && !outputs.contains(file.output())) {
+                return false;
+              }
+              outputs.add(file.output());
+              action.accept(file.version());
+              return true;
+            });
+    return new RuleOrphans(List.copyOf(outputs), !all);
+  }
+
+  /// Finds the orphans in one page of outputs. Inputs sort in nearly the same order as their
+  /// outputs, so one ledger read rules out most files.
+  private Stream<OrphanFile> findInPage(List<Listed> page) {
+    Set<String> tracked =
+        names
+            .trackedFiles()
+            .filesAfter(scope.input().path() + names.stem(path(page.getFirst().key())))
+            .limit(page.size())
+            .takeWhile(file -> file.key().value().startsWith(scope.input().path()))
+            .map(names::of)
+            .collect(Collectors.toSet());
+    return RuleParts.lookUp(
+            page.stream()
+                .filter(
+                    file -> OutputNames.withFolders(path(file.key())).noneMatch(tracked::contains))
+                .toList(),
+            this::orphan)
+        .stream()
+        .flatMap(Optional::stream);
+  }
+
+  private Optional<OrphanFile> orphan(Listed listed) {
+    return parts
+        .versions()
+        .find(listed.in(scope.output().bucket()))
+        .filter(file -> JobVersions.writer(file).isPresent())
+        .flatMap(file ->
+            sources
+                .of(file, path(file.key()))
+                .filter(this::isOrphan)
+                .map(source -> new OrphanFile(source.output(), file)));
+  }
+
+  private boolean isOrphan(OutputSource source) {
+    return couldBeOwn(source)
+        && sources.lastName(source.input()).stream().allMatch(name -> hasOtherOutput(name, source))
+        && !isClaimed(source.output());
+  }
+
+  private boolean hasOtherOutput(KeyScope input, OutputSource source) {
+    if (!scope.selects(input)) {
+      return false;
+    }
+    var key = new ObjectKey(input.path());
+    return !source
+            .label()
+            .equals(names.program().isPresent() ? scope.path(key) : KeyPaths.name(key.value()))
+        && RuleViews.describe(source.program())
+            .equals(RuleViews.describe(action.program(TrackedFile.of(key))))
+        && names
+            .trackedFiles()
+            .file(key)
+            .filter(file -> file.state() == TrackedFile.State.DONE)
+            .isPresent();
+  }
+
+  private boolean isClaimed(String output) {
+    return names.inputsOf(output).findAny().isPresent() || isOfNeighbour(output);
+  }
+
+  /// Returns whether this rule could have produced an output. The recorded input name may predate a
+  /// rename of the rule's folder.
+  private boolean couldBeOwn(OutputSource source) {
+    ObjectRef input = source.input();
+    if (input.bucket().system()
+        || action instanceof SummaryAction
+        || source.program().settings().each() != names.program().isPresent()) {
+      return false;
+    }
+    return names.program().isEmpty()
+        || (scope.selection().selects(scope.input().path() + source.label())
+            && (scope.input().covers(KeyScope.of(input.bucket(), input.key()))
+                || RuleViews.describe(source.program())
+                    .equals(RuleViews.describe(names.program().get()))));
+  }
+
+  /// Returns whether another rule tracks the output, or has a more specific output folder that
+  /// contains it.
+  private boolean isOfNeighbour(String output) {
+    String key = scope.output().path() + output;
+    return neighbours.stream()
+        .filter(other -> key.startsWith(other.scope().output().path()))
+        .anyMatch(other -> {
+          int length = other.scope().output().path().length();
+          return length > scope.output().path().length()
+              || other.inputsOf(key.substring(length)).findAny().isPresent();
+        });
+  }
+
+  private String path(ObjectKey key) {
+    return key.value().substring(scope.output().path().length());
+  }
+}

@@ -1,0 +1,283 @@
+package dev.millrace.rules;
+
+import static dev.millrace.records.UncheckedVersionLookup.unlessMissing;
+
+import dev.millrace.analysis.run.Recordings;
+import dev.millrace.base.Id128;
+import dev.millrace.client.Files;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.EachNames;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.rules.OutputSources.OutputSource;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which input an output belongs to, so that a rule replaces only what it produced from the
+/// same input. Each instance serves one step. Thread-safe. See `docs/design/programs.md`.
+final class OutputOwnership {
+  /// The subfolder for the outputs of inputs that were moved out of the rule's scope.
+  static final String LEFT = "moved/";
+
+  private final RuleParts parts;
+  private final StoredRule rule;
+  private final RuleScope scope;
+  private final RuleAction action;
+  private final OutputNames names;
+  private final OutputSources sources;
+
+  // Both are loaded lazily, because most steps process no files.
+  private volatile @Nullable Boolean folders;
+  private volatile @Nullable List<OutputNames> neighbours;
+
+  OutputOwnership(
+      RuleParts parts, StoredRule rule, TrackedFileStore trackedFiles, RuleAction action) {
+    this.parts = parts;
+    this.rule = rule;
+    this.action = action;
+    this.names = new OutputNames(rule, trackedFiles);
+    this.scope = names.scope();
+    this.sources = new OutputSources(parts);
+  }
+
+  OutputNames names() {
+    return names;
+  }
+
+  /// The other rules that write into the same folder.
+  List<OutputNames> neighbours() {
+    List<OutputNames> known = neighbours;
+    if (known == null) {
+      known =
+          parts
+              .neighbours(rule)
+              .map(other -> new OutputNames(other, parts.trackedFiles(other)))
+              .toList();
+      neighbours = known;
+    }
+    return known;
+  }
+
+  boolean areFolders() {
+    Boolean known = folders;
+    if (known == null) {
+      known = action.writesFolders();
+      folders = known;
+    }
+    return known;
+  }
+
+  /// The file or the folder of an output.
+  KeyScope place(String output) {
+    return new KeyScope(
+        scope.output().bucket(), scope.output().path() + output + (areFolders() ? "/" : ""));
+  }
+
+  boolean isInput(KeyScope file) {
+    return file.bucket().equals(scope.bucket()) && action.takes(new ObjectKey(file.path()));
+  }
+
+  /// Returns the output path for a file that was moved to its current name, either inside or
+  /// outside the rule's scope.
+  String nameOf(BucketName bucket, TrackedFile file) {
+    if (isInput(KeyScope.of(bucket, file.input()))) {
+      return action.outputName(file.key());
+    }
+    String path = pathOutside(KeyScope.of(bucket, file.key()));
+    return LEFT
+        + names
+            .program()
+            .map(it -> EachNames.output(it, path))
+            .orElseGet(() -> Recordings.nameOf(path));
+  }
+
+  /// Returns a name's path relative to the closest ancestor folder that it shares with the inputs.
+  String pathOutside(KeyScope name) {
+    return scope.input().withAncestors().stream()
+        .filter(folder -> folder.covers(name))
+        .findFirst()
+        .map(shared -> name.path().substring(shared.path().length()))
+        .orElse(name.toString());
+  }
+
+  /// Returns whether the output that the ledger records for a file still exists.
+  boolean exists(TrackedFile file) {
+    return samples(file).stream().anyMatch(it -> it.stored().producer().equals(file.producer()));
+  }
+
+  /// Returns the file with the input version and producing job taken from its output, if the output
+  /// was produced from this file.
+  TrackedFile withSource(TrackedFile file) {
+    return samples(file).stream()
+        .flatMap(output ->
+            source(output)
+                .map(OutputSource::input)
+                .filter(input ->
+                    input.bucket().equals(scope.bucket()) && input.key().equals(file.input()))
+                .map(input -> file.seen(input.version(), output.stored().producer()))
+                .stream())
+        .findFirst()
+        .orElse(file);
+  }
+
+  /// Returns whether `mv` has renamed an input to something that the rule doesn't select.
+  boolean wasMovedOut(TrackedFile file) {
+    return sources
+        .lastName(new ObjectRef(scope.bucket(), file.input(), file.version()))
+        .filter(name -> !scope.selects(name))
+        .isPresent();
+  }
+
+  /// Claims a file's output path, and returns the file with the job that produced the existing
+  /// output. The returned file is marked as failed if the output belongs to someone else.
+  TrackedFile claim(TrackedFile file) {
+    List<StoredVersion> present = samples(file);
+    Optional<String> rival = competingProducer(file, present);
+    if (rival.isPresent()) {
+      return refused(file, rival.get());
+    }
+    List<StoredVersion> own = present.stream().filter(it -> isOwn(it, file)).toList();
+    return present.stream()
+        .filter(it -> !own.contains(it) && (own.isEmpty() || wouldBeReplaced(it)))
+        .findFirst()
+        .map(other ->
+            file.queued(0)
+                .failed(
+                    "its output would replace %s, which this rule did not produce from this input: move or delete that file"
+                        .formatted(other.key())))
+        .orElseGet(() ->
+            file.seen(
+                file.version(),
+                own.stream()
+                    .flatMap(it -> it.stored().producer().stream())
+                    .max(Comparator.naturalOrder())));
+  }
+
+  /// Marks a file as failed because another input of this rule has the same output path.
+  TrackedFile refused(TrackedFile file, TrackedFile winner) {
+    return refused(file, belongsTo(winner));
+  }
+
+  private TrackedFile refused(TrackedFile file, String why) {
+    return file.queued(0)
+        .failed("its output " + scope.output().path() + names.of(file) + " belongs to " + why);
+  }
+
+  private static String belongsTo(TrackedFile winner) {
+    return winner.input() + ": rename one of the two files";
+  }
+
+  /// Describes another input or rule that has produced this output or is producing it.
+  private Optional<String> competingProducer(TrackedFile file, List<StoredVersion> present) {
+    Predicate<TrackedFile> holds =
+        other ->
+            other.inJob()
+                || (other.producer().isPresent()
+                    && present.stream()
+                        .anyMatch(it -> it.stored().producer().equals(other.producer())));
+    String output = names.of(file);
+    String key = scope.output().path() + output;
+    return Stream.concat(
+            names
+                .inputsOf(output)
+                .filter(other -> !other.key().equals(file.key()))
+                .filter(holds)
+                .map(OutputOwnership::belongsTo),
+            neighbours().stream()
+                .filter(other -> key.startsWith(other.scope().output().path()))
+                .filter(other ->
+                    other
+                        .inputsOf(key.substring(other.scope().output().path().length()))
+                        .anyMatch(holds))
+                .map(other ->
+                    "the rule " + other.rule() + ": give one of the rules another output folder"))
+        .findFirst();
+  }
+
+  /// Returns whether an existing output belongs to this input. An output that isn't in the ledger
+  /// does if a job produced it from this input, or from a deleted input with the same name. This
+  /// lets a new rule take over from `run --each` or from an old rule. The input and the output may
+  /// have been moved here together.
+  private boolean isOwn(StoredVersion output, TrackedFile file) {
+    if (Stream.of(file.producer(), file.job())
+        .anyMatch(job -> job.isPresent() && job.equals(output.stored().producer()))) {
+      return true;
+    }
+    String label =
+        names.program().isPresent() ? scope.path(file.key()) : KeyPaths.name(file.input().value());
+    return source(output)
+        .filter(source -> source.label().equals(label))
+        .or(() -> sources.ofMoved(output).filter(source -> isMadeOf(source, file)))
+        .filter(source ->
+            file.producer().isEmpty()
+                || RuleViews.describe(source.program())
+                    .equals(RuleViews.describe(action.program(file))))
+        .filter(source ->
+            sources.presentName(source.input()).stream()
+                .allMatch(KeyScope.of(scope.bucket(), file.input())::equals))
+        .isPresent();
+  }
+
+  private boolean isMadeOf(OutputSource source, TrackedFile file) {
+    return sources
+        .presentName(source.input())
+        .equals(Optional.of(KeyScope.of(scope.bucket(), file.input())));
+  }
+
+  private Optional<OutputSource> source(StoredVersion output) {
+    return sources.of(output, output.key().value().substring(scope.output().path().length()));
+  }
+
+  /// Returns whether a job would overwrite this file. Users may keep their own files in an output's
+  /// folder, as long as the names differ from the job's files.
+  private boolean wouldBeReplaced(StoredVersion other) {
+    return names.program().isEmpty()
+        || parts.versions().history(other.bucket(), other.key()).stream()
+            .flatMap(earlier -> parts.versions().find(earlier.in(other.bucket())).stream())
+            .anyMatch(earlier -> earlier.stored().producer().isPresent());
+  }
+
+  /// Returns one file from each writer that has files at an output's location.
+  private List<StoredVersion> samples(TrackedFile file) {
+    Set<Id128> writers = new HashSet<>();
+    return files(file)
+        .filter(it -> writers.add(JobVersions.family(it.version())))
+        .flatMap(it -> parts.versions().find(it.in(scope.output().bucket())).stream())
+        .toList();
+  }
+
+  private Stream<Listed> files(TrackedFile file) {
+    String output = names.of(file);
+    if (output.isEmpty()) {
+      return Stream.empty();
+    }
+    KeyScope place = place(output);
+    return parts
+        .versions()
+        .current(place)
+        .filter(it -> !it.folderMarker())
+        .filter(it -> action.mayWrite(it.key().value().substring(place.path().length())));
+  }
+
+  /// Deletes the files that the rule produced from an input.
+  void delete(TrackedFile file, Files files) {
+    BucketName bucket = scope.output().bucket();
+    files(file)
+        .flatMap(it -> parts.versions().find(it.in(bucket)).stream())
+        .filter(it -> file.producer().isPresent() && file.producer().equals(it.stored().producer()))
+        .forEach(it -> {
+          var _ = unlessMissing(() -> files.delete(bucket, it.key(), Optional.of(it.id())));
+        });
+  }
+}

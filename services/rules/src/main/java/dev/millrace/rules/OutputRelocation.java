@@ -1,0 +1,207 @@
+package dev.millrace.rules;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.MoveOperations.Renamed;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Moves the outputs of inputs that were moved with their history, so that an output's history and
+/// links never pass to the next file with the old name. The outputs move before the ledger changes,
+/// so an interrupted step can be repeated. Not thread-safe.
+final class OutputRelocation {
+  private static final Logger LOG = LoggerFactory.getLogger(OutputRelocation.class);
+
+  static final int BATCH_OUTPUTS = 100;
+
+  /// @param file the stored record, with the job that produced its output filled in
+  /// @param successor the record for the same file under its new name
+  private record Moved(TrackedFile stored, TrackedFile file, KeyScope to, TrackedFile successor) {}
+
+  private final RuleParts parts;
+  private final TrackedFileStore trackedFiles;
+  private final RuleAction action;
+  private final OutputOwnership ownership;
+  private final Caller owner;
+  private final RuleScope scope;
+
+  private final Set<ObjectKey> postponed = new HashSet<>();
+
+  // The current batch. No two of its moves touch the same input or output.
+  private final List<Renamed> renames = new ArrayList<>();
+  private final List<TrackedFileStore.Transition> transitions = new ArrayList<>();
+  private final Set<ObjectKey> keys = new HashSet<>();
+
+  OutputRelocation(RuleParts parts, RuleAction action, OutputOwnership ownership, Caller owner) {
+    this.parts = parts;
+    this.trackedFiles = ownership.names().trackedFiles();
+    this.action = action;
+    this.ownership = ownership;
+    this.owner = owner;
+    this.scope = ownership.names().scope();
+  }
+
+  /// Handles, in order, each of the given files that has been moved.
+  ///
+  /// @return whether any had been moved
+  boolean follow(List<TrackedFile> files) {
+    List<Moved> all =
+        RuleParts.lookUp(files, this::moved).stream().flatMap(Optional::stream).toList();
+    for (Moved moved : all) {
+      if (!moved.file().inJob()) {
+        add(moved);
+      } else if (action.takes(moved.file().input()) && staysInput(moved)) {
+        postponed.add(moved.successor().key());
+      }
+    }
+    flush();
+    return !all.isEmpty();
+  }
+
+  /// Returns whether a file that is still part of a job was moved to this key. The key is queued
+  /// later, when that move is handled.
+  boolean isPostponed(ObjectKey key) {
+    return postponed.contains(key);
+  }
+
+  /// Detects whether a file was moved. Records from release 0.3 have no version, so it is taken
+  /// from the output.
+  private Optional<Moved> moved(TrackedFile stored) {
+    TrackedFile file =
+        stored.version().isEmpty()
+                && stored.state() == TrackedFile.State.DONE
+                && action.takes(stored.input())
+            ? ownership.withSource(stored)
+            : stored;
+    return MovedInputName.of(parts, scope.bucket(), file)
+        .map(next -> {
+          KeyScope to = next.name();
+          var key = new ObjectKey(to.path());
+          TrackedFile successor =
+              file.versionOf().isPresent()
+                  ? TrackedFile.of(key, file.version().orElseThrow())
+                  : TrackedFile.of(key);
+          return new Moved(stored, file, to, successor.seenAt(next.sinceMillis()));
+        });
+  }
+
+  private boolean staysInput(Moved moved) {
+    return ownership.isInput(moved.to());
+  }
+
+  private void add(Moved moved) {
+    TrackedFile file = moved.file();
+    TrackedFile successor = moved.successor();
+    if (renames.size() == BATCH_OUTPUTS
+        || keys.contains(file.key())
+        || keys.contains(successor.key())) {
+      flush();
+    }
+    // If the old name isn't an input, the rule's whole folder was moved, and the relative paths are
+    // unchanged.
+    boolean tracked = action.takes(file.input());
+    String output = tracked ? ownership.nameOf(moved.to().bucket(), successor) : file.output();
+    boolean inPlace =
+        !tracked || file.producer().isEmpty() || moveOutput(file, output, staysInput(moved));
+    keys.addAll(List.of(file.key(), successor.key()));
+    transitions.add(
+        new TrackedFileStore.Transition(
+            Optional.of(moved.stored()),
+            tracked && file.versionOf().isEmpty()
+                ? Optional.of(TrackedFile.of(file.key()))
+                : Optional.empty()));
+    if (staysInput(moved)) {
+      Optional<TrackedFile> known = trackedFiles.file(successor.key());
+      TrackedFile next =
+          inPlace && file.producer().isPresent()
+              ? successor
+                  .seen(file.version(), file.producer())
+                  .planned(List.of(), action instanceof AnalysisAction ? output : "")
+              : successor;
+      if (known.filter(it -> it.inJob() || it.producer().isPresent()).isEmpty()) {
+        transitions.add(new TrackedFileStore.Transition(known, Optional.of(next)));
+      }
+    }
+  }
+
+  /// Adds the move of an output to the batch. If the new name is taken, a number is appended.
+  ///
+  /// @return whether the output gets the requested name
+  private boolean moveOutput(TrackedFile file, String output, boolean mayStay) {
+    KeyScope from = ownership.place(ownership.names().of(file));
+    try {
+      KeyScope wanted = ownership.place(output);
+      if (from.equals(wanted) && mayStay) {
+        return true;
+      }
+      if (renames.stream().anyMatch(it -> touches(it, from) || touches(it, wanted))) {
+        flush();
+      }
+      if (!ownership.exists(file)) {
+        return true;
+      }
+      KeyScope to = wanted;
+      for (int number = 2; isTaken(to); number++) {
+        to = new KeyScope(wanted.bucket(), KeyPaths.numbered(wanted.path(), number));
+      }
+      renames.add(new Renamed(from, to));
+      return to.equals(wanted);
+    } catch (MillraceException e) {
+      noteRefusal(e);
+      return false;
+    }
+  }
+
+  private boolean isTaken(KeyScope place) {
+    return !parts.versions().isVacant(place) || renames.stream().anyMatch(it -> touches(it, place));
+  }
+
+  private static boolean touches(Renamed rename, KeyScope place) {
+    return Stream.of(rename.from(), rename.to())
+        .anyMatch(it -> it.covers(place) || place.covers(it));
+  }
+
+  private void flush() {
+    if (!renames.isEmpty()) {
+      // This commit fails if the rule has followed its folder in the meantime, in which case the
+      // files haven't left it.
+      trackedFiles.commit(trackedFiles.progress());
+      if (!tryToMove(List.copyOf(renames)) && renames.size() > 1) {
+        renames.forEach(one -> tryToMove(List.of(one)));
+      }
+    }
+    trackedFiles.apply(transitions);
+    renames.clear();
+    transitions.clear();
+    keys.clear();
+  }
+
+  private boolean tryToMove(List<Renamed> some) {
+    try {
+      var _ = parts.moves().moveNow(owner, some);
+      return true;
+    } catch (MillraceException e) {
+      noteRefusal(e);
+      return false;
+    }
+  }
+
+  /// Logs that an output can't be moved, for example because it is locked. It stays in place, and
+  /// [OutputOwnership#claim] stops the next file with that name from overwriting it.
+  private void noteRefusal(MillraceException failure) {
+    if (RuleDispatcher.isTransient(failure) || failure.code() == ErrorCode.PRECONDITION_FAILED) {
+      throw failure;
+    }
+    LOG.warn("event=rule-output-stays rule={} code={}", ownership.names().rule(), failure.code());
+  }
+}

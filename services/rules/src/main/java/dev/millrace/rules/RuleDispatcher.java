@@ -1,0 +1,320 @@
+package dev.millrace.rules;
+
+import static dev.millrace.records.UncheckedVersionLookup.unlessMissing;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorMessage;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
+import dev.millrace.content.QuotaCheck;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobState;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.quota.Quota;
+import dev.millrace.model.quota.StorageUse;
+import dev.millrace.net.Catalog;
+import dev.millrace.rules.RulePlanner.Finding;
+import dev.millrace.rules.RulePlanner.Plan;
+import dev.millrace.wire.FeatureFormat;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// Submits jobs for a rule's queued files, and records their outcomes. A job's id is committed
+/// together with its files before the job is submitted, so a process that takes over submits the
+/// same job. Not thread-safe.
+record RuleDispatcher(
+    RuleParts parts,
+    StoredRule rule,
+    TrackedFileStore trackedFiles,
+    RuleAction action,
+    OutputOwnership ownership,
+    Caller owner) {
+  /// Bounds one step when many queued files need no job.
+  private static final int ROUNDS = 200;
+
+  /// A file fails after this many of its jobs have failed without any file being to blame. The last
+  /// of those jobs must have contained only this file.
+  private static final int SETBACKS = 3;
+
+  /// After each setback, a file's next job is smaller by this factor. This isolates a file that
+  /// makes a whole job fail.
+  private static final int SHRINKING = 10;
+
+  /// Records the outcomes of the jobs that have finished.
+  void collect() {
+    for (RuleProgress.Batch batch : trackedFiles.progress().jobs()) {
+      if (batch.submitted()) {
+        Optional<JobInfo> job =
+            unlessMissing(
+                () -> parts.guard().jobs(owner).await(batch.job(), 0, Duration.ZERO).job());
+        if (job.isEmpty()) {
+          settle(batch.job(), trackedFiles.files(batch.job()), file -> file.queued(0));
+        } else if (job.get().state().ended()) {
+          collect(job.get());
+        }
+      }
+    }
+  }
+
+  private void collect(JobInfo job) {
+    List<TrackedFile> files = trackedFiles.files(job.id());
+    Map<ObjectKey, ErrorMessage> failures =
+        files.isEmpty() ? Map.of() : action.failures(job, files);
+    settle(
+        job.id(),
+        files,
+        file -> {
+          ErrorMessage failure = failures.get(file.key());
+          if (failure != null) {
+            return file.failed(parts.records().storable(failure));
+          }
+          if (job.state() == JobState.SUCCEEDED) {
+            return finished(file);
+          }
+          // The next job will find out which of the other files already have their outputs.
+          return failures.isEmpty()
+              ? setBack(
+                  file, files.size(), new ErrorMessage(job.failure().orElse(""), job.errorInfo()))
+              : file.queued(file.setbacks());
+        });
+  }
+
+  private TrackedFile setBack(TrackedFile file, int filesOfJob, ErrorMessage why) {
+    if (filesOfJob == 1
+        && Quota.refused(why).isPresent()
+        && parts.records().inForce(FeatureFormat.RELEASE_05)) {
+      return file.waitingForRoom(parts.records().storable(why));
+    }
+    return filesOfJob == 1 && file.setbacks() + 1 >= SETBACKS
+        ? file.failed(parts.records().storable(why))
+        : file.queued(file.setbacks() + 1);
+  }
+
+  private void settle(JobId job, List<TrackedFile> files, UnaryOperator<TrackedFile> outcome) {
+    trackedFiles.apply(
+        RuleParts.lookUp(
+            files,
+            file -> {
+              TrackedFile after =
+                  file.state() == TrackedFile.State.OUTDATED || !action.takes(file.input())
+                      ? file.queued(0)
+                      : outcome.apply(file);
+              return new TrackedFileStore.Transition(file, withProducer(file, after));
+            }));
+    trackedFiles.commit(trackedFiles.progress().without(job));
+  }
+
+  /// Records which job produced the output. Even a job that failed, or whose input has changed, may
+  /// have written one.
+  private TrackedFile withProducer(TrackedFile before, TrackedFile after) {
+    return after.state() == TrackedFile.State.DONE || !action.takes(after.input())
+        ? after
+        : after.seen(after.version(), ownership.claim(before).producer());
+  }
+
+  /// Marks a file as done and deletes leftover outputs. The balancer doesn't remove the files of an
+  /// earlier job that had a different name or owner.
+  private TrackedFile finished(TrackedFile file) {
+    TrackedFile claimed = ownership.claim(file.done());
+    if (file.producer().isPresent()
+        && !file.producer().equals(claimed.producer())
+        && ownership.areFolders()) {
+      ownership.delete(file, parts.engine().files());
+    }
+    return claimed;
+  }
+
+  /// Requeues the files whose results exceeded a quota but would now fit, and does the same for the
+  /// summary. Returns a quota error that still applies, if there is one. Files with smaller results
+  /// continue to be processed in the meantime.
+  Optional<ErrorMessage> resumeRefused() {
+    List<TrackedFile> waiting =
+        trackedFiles.progress().lacksRoom()
+            ? trackedFiles
+                .files(TrackedFile.State.INCOMPLETE)
+                .filter(TrackedFile::lacksRoom)
+                .toList()
+            : List.of();
+    Optional<ErrorMessage> ofSummary =
+        new SummaryWriter(parts, rule).refusal(trackedFiles.progress());
+    if (waiting.isEmpty() && ofSummary.isEmpty()) {
+      return Optional.empty();
+    }
+    StorageUse room = QuotaCheck.remainingQuota(parts.catalog(), rule.definition().outputBucket());
+    Predicate<ErrorMessage> fits = why -> Quota.refused(why).orElseThrow().fitsInto(room);
+    trackedFiles.apply(
+        waiting.stream()
+            .filter(file -> fits.test(file.error()))
+            .map(file -> new TrackedFileStore.Transition(file, file.changed()))
+            .toList());
+    if (ofSummary.filter(fits).isPresent()) {
+      trackedFiles.commit(trackedFiles.progress().withCohortDue());
+    }
+    return Stream.concat(waiting.stream().map(TrackedFile::error), ofSummary.stream())
+        .filter(fits.negate())
+        .findFirst();
+  }
+
+  /// Starts jobs until no files are queued or the limit on concurrent jobs is reached.
+  void dispatch() {
+    for (RuleProgress.Batch batch : trackedFiles.progress().jobs()) {
+      if (!batch.submitted()) {
+        action.check();
+        trackedFiles.commit(trackedFiles.progress()); // Fences off a process still adding files.
+        submit(batch.job(), trackedFiles.files(batch.job()));
+      }
+    }
+    endQuietTimes();
+    for (int round = 0;
+        round < ROUNDS && trackedFiles.progress().jobs().size() < action.mostJobs();
+        round++) {
+      List<TrackedFile> next = nextFiles();
+      if (next.isEmpty()) {
+        return;
+      }
+      // If the program no longer exists, this blocks the rule instead of failing its files.
+      var _ = ownership.areFolders();
+      List<Plan> plans = new RulePlanner(parts, rule, trackedFiles, action, ownership).plan(next);
+      List<TrackedFile> moved =
+          plans.stream().filter(plan -> plan.finding() == Finding.MOVED).map(Plan::queued).toList();
+      if (!moved.isEmpty()) {
+        var _ = new OutputRelocation(parts, action, ownership, owner).follow(moved);
+        continue;
+      }
+      note(plans);
+      if (rule.options().prune()) {
+        plans.stream()
+            .filter(
+                plan -> plan.finding() == Finding.DELETED && plan.queued().producer().isPresent())
+            .filter(plan -> !ownership.wasMovedOut(plan.queued()))
+            .forEach(plan -> ownership.delete(plan.queued(), parts.guard().files(owner)));
+      }
+      trackedFiles.apply(
+          plans.stream()
+              .filter(plan -> !plan.needsJob())
+              .map(plan ->
+                  new TrackedFileStore.Transition(Optional.of(plan.queued()), plan.planned()))
+              .toList());
+      // An empty file would share the task of another file, and make that fail too.
+      plans.stream()
+          .filter(Plan::needsJob)
+          .collect(Collectors.groupingBy(Plan::finding))
+          .values()
+          .forEach(this::start);
+      requeueCompanions(plans);
+    }
+  }
+
+  /// Updates the rule's progress with the earliest end of a quiet period. Call it before storing
+  /// the files, so that no file can wait forever.
+  private void note(List<Plan> plans) {
+    RuleProgress before = trackedFiles.progress();
+    RuleProgress after =
+        before
+            .withQuiet(
+                Stream.concat(
+                        before.quietMillis().stream(),
+                        plans.stream()
+                            .flatMap(
+                                plan -> plan.planned().flatMap(TrackedFile::quietMillis).stream()))
+                    .min(Long::compare))
+            .leavingResults(
+                before.leavesResults()
+                    || plans.stream().anyMatch(plan -> plan.finding() == Finding.RESULT));
+    if (!after.equals(before)) {
+      trackedFiles.commit(after);
+    }
+  }
+
+  private void endQuietTimes() {
+    long now = parts.clock().currentMillis();
+    if (trackedFiles.progress().quietMillis().filter(end -> end <= now).isPresent()) {
+      trackedFiles
+          .files(TrackedFile.State.INCOMPLETE)
+          .filter(file -> file.quietMillis().filter(end -> end <= now).isPresent())
+          .map(file -> new TrackedFileStore.Transition(file, file.changed()))
+          .gather(Gatherers.windowFixed(Limits.PAGE_ENTRIES))
+          .forEach(trackedFiles::apply);
+      trackedFiles.commit(
+          trackedFiles
+              .progress()
+              .withQuiet(
+                  trackedFiles
+                      .files(TrackedFile.State.INCOMPLETE)
+                      .flatMap(file -> file.quietMillis().stream())
+                      .min(Long::compare)));
+    }
+  }
+
+  /// Requeues companion files. One that arrived before its main file may have been mistaken for an
+  /// input, and planning it again drops it.
+  private void requeueCompanions(List<Plan> plans) {
+    trackedFiles.apply(
+        plans.stream()
+            .flatMap(plan -> plan.planned().stream())
+            .flatMap(file -> file.companions().stream())
+            .filter(action::takes)
+            .distinct()
+            .flatMap(key -> trackedFiles.file(key).stream())
+            .map(file -> new TrackedFileStore.Transition(file, file.changed()))
+            .toList());
+  }
+
+  private List<TrackedFile> nextFiles() {
+    int setbacks = trackedFiles.firstQueued().map(TrackedFile::setbacks).orElse(0);
+    long most = Math.max(1, (long) (action.mostFiles() / Math.pow(SHRINKING, setbacks)));
+    return most == 1
+        ? trackedFiles.firstQueued().stream().toList()
+        : trackedFiles
+            .files(TrackedFile.State.QUEUED)
+            .limit(most)
+            .filter(file -> file.setbacks() == setbacks)
+            .toList();
+  }
+
+  private void start(List<Plan> plans) {
+    QuotaCheck.requireRoom(
+        parts.catalog(), rule.definition().outputBucket(), () -> StorageUse.ofVersions(1, 1));
+    var job = new JobId(parts.ids().timeOrdered());
+    trackedFiles.commit(trackedFiles.progress().with(new RuleProgress.Batch(job, false)));
+    var transitions =
+        plans.stream()
+            .map(plan ->
+                new TrackedFileStore.Transition(
+                    plan.queued(), plan.planned().orElseThrow().running(job)))
+            .toList();
+    trackedFiles.apply(transitions);
+    submit(job, transitions.stream().flatMap(it -> it.after().stream()).toList());
+  }
+
+  private void submit(JobId job, List<TrackedFile> files) {
+    try {
+      if (!files.isEmpty()) {
+        action.submit(job, files);
+      }
+    } catch (MillraceException e) {
+      if (isTransient(e)) {
+        throw e;
+      }
+      action.check();
+      settle(job, files, file -> setBack(file, files.size(), ErrorMessage.of(e)));
+      return;
+    }
+    trackedFiles.commit(trackedFiles.progress().with(new RuleProgress.Batch(job, true)));
+  }
+
+  static boolean isTransient(MillraceException failure) {
+    ErrorCode.Kind kind = failure.code().kind();
+    return Catalog.inDoubt(failure)
+        || (kind != ErrorCode.Kind.USER && kind != ErrorCode.Kind.CORRUPT);
+  }
+}

@@ -1,0 +1,229 @@
+package dev.millrace.rules;
+
+import dev.millrace.analyses.FileAnalyses;
+import dev.millrace.analysis.run.StoredSource;
+import dev.millrace.base.ErrorMessage;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.AnalysisResults;
+import dev.millrace.model.ImportOrigin;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.records.DeltaTables;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Decides what to do with queued files, without changing anything. Thread-safe.
+record RulePlanner(
+    RuleParts parts,
+    StoredRule rule,
+    TrackedFileStore trackedFiles,
+    RuleAction action,
+    OutputOwnership ownership) {
+  enum Finding {
+    INPUT,
+    EMPTY_INPUT,
+    DELETED,
+    /// The input was moved with its history, so its output has to be moved too.
+    MOVED,
+    /// The file is the result of an analysis, so it isn't an input.
+    RESULT,
+    NO_INPUT
+  }
+
+  /// @param planned empty for a file that isn't an input
+  record Plan(TrackedFile queued, Optional<TrackedFile> planned, Finding finding) {
+    Plan to(TrackedFile other) {
+      return new Plan(queued, Optional.of(other), finding);
+    }
+
+    boolean needsJob() {
+      return planned.filter(file -> file.state() == TrackedFile.State.QUEUED).isPresent();
+    }
+  }
+
+  /// Plans several files. If several need the same output path, the first one gets it.
+  List<Plan> plan(List<TrackedFile> files) {
+    Map<String, TrackedFile> writers = new HashMap<>();
+    List<Plan> plans = new ArrayList<>();
+    Map<String, DeltaTables.State> logged =
+        rule.isQuery() && !rule.summarizes()
+            ? parts
+                .deltaTables(scope().bucket())
+                .states(files.stream().map(file -> file.input().value()).toList())
+            : Map.of();
+    for (Plan plan : RuleParts.lookUp(files, file -> obeyLog(plan(file), logged))) {
+      Optional<TrackedFile> refused = Optional.empty();
+      if (plan.planned().isPresent() && plan.needsJob()) {
+        TrackedFile file = plan.planned().get();
+        TrackedFile winner = writers.putIfAbsent(ownership.names().of(file), file);
+        refused = winner == null ? Optional.empty() : Optional.of(ownership.refused(file, winner));
+      }
+      plans.add(new Plan(plan.queued(), refused.or(plan::planned), plan.finding()));
+    }
+    return plans;
+  }
+
+  /// Adjusts a plan for a file in a Delta table. Only files that the table's log lists as live may
+  /// get or keep an output.
+  private Plan obeyLog(Plan plan, Map<String, DeltaTables.State> logged) {
+    DeltaTables.State state = logged.get(plan.queued().input().value());
+    if (state == null || !plan.needsJob()) {
+      return plan;
+    }
+    TrackedFile file = plan.planned().orElseThrow();
+    boolean hasOutput = file.producer().isPresent();
+    return switch (state) {
+      case LIVE -> plan;
+      case UNKNOWN -> hasOutput ? plan : plan.to(file.waitingForLog());
+      case PARTLY_DELETED, UNSUPPORTED, UNREADABLE -> plan.to(file.failed(state.refusal()));
+      case ABSENT ->
+          hasOutput && !rule.options().prune()
+              ? plan.to(
+                  file.failed(
+                      "%s, so its output has outdated rows: delete %s, or run 'millrace rules edit %s --prune'"
+                          .formatted(
+                              state.reason(),
+                              scope().output() + ownership.names().of(file),
+                              rule.name())))
+              : new Plan(file, Optional.empty(), Finding.DELETED);
+    };
+  }
+
+  private Plan plan(TrackedFile file) {
+    if (!action.takes(file.input())
+        || !isOfThisMode(file)
+        || (action.hasSets() && trackedFiles.dependents(file.input()).findAny().isPresent())) {
+      return new Plan(file, Optional.empty(), Finding.NO_INPUT);
+    }
+    Optional<StoredVersion> found = parts.versions().find(file.in(scope().bucket()));
+    if (!found.map(StoredVersion::id).equals(file.version())
+        && MovedInputName.of(parts, scope().bucket(), file).isPresent()) {
+      return new Plan(file, Optional.empty(), Finding.MOVED);
+    }
+    if (found.isEmpty()) {
+      return new Plan(file, Optional.empty(), Finding.DELETED);
+    }
+    StoredVersion version = found.get();
+    Finding finding = version.sizeBytes() == 0 ? Finding.EMPTY_INPUT : Finding.INPUT;
+    try {
+      if (isUnnamedResult(file.input().value())) {
+        return new Plan(file, Optional.empty(), Finding.RESULT);
+      }
+      if (file.versionOf().isPresent() && file.producer().isEmpty() && grewFurther(version)) {
+        return new Plan(file, Optional.empty(), Finding.NO_INPUT);
+      }
+      return new Plan(file, Optional.of(plan(file, version)), finding);
+    } catch (MillraceException e) {
+      if (RuleDispatcher.isTransient(e)) {
+        throw e;
+      }
+      ErrorMessage why = parts.records().storable(ErrorMessage.of(e));
+      return new Plan(file, Optional.of(file.failed(why)), finding);
+    } catch (UncheckedIOException e) {
+      return new Plan(file, Optional.of(file.failed(String.valueOf(e.getMessage()))), finding);
+    }
+  }
+
+  /// Returns whether a record matches the rule's `--each-version` setting, which an edit may have
+  /// changed.
+  private boolean isOfThisMode(TrackedFile file) {
+    return rule.options().eachVersion()
+        ? file.versionOf().isPresent()
+            || TrackedFile.of(file.key(), VersionId.NULL).versionOf().isEmpty()
+        : file.versionOf().isEmpty();
+  }
+
+  private TrackedFile plan(TrackedFile queued, StoredVersion version) {
+    long storedMillis =
+        version.origin().map(ImportOrigin::importedMillis).orElse(version.createdMillis());
+    TrackedFile file =
+        queued.seen(Optional.of(version.id()), queued.producer()).seenAt(Optional.of(storedMillis));
+    // A file that is still growing may not be readable, so don't look for its companions yet.
+    if (quietAt(version) > parts.clock().currentMillis()) {
+      return file.waitingUntil(quietAt(version));
+    }
+    TrackedFile planned = action.plan(file, version);
+    if (!TrackedFileStore.fits(planned)) {
+      return file.failed("its set has too many files for a rule: run its job manually");
+    }
+    if (planned.state() == TrackedFile.State.INCOMPLETE) {
+      return planned;
+    }
+    if (quietMillis() <= 0) {
+      return ownership.claim(planned);
+    }
+    long quiet =
+        planned.companions().stream()
+            .flatMap(key -> parts.versions().find(scope().current(key)).stream())
+            .mapToLong(this::quietAt)
+            .max()
+            .orElse(0);
+    return quiet > parts.clock().currentMillis()
+        ? planned.waitingUntil(quiet)
+        : ownership.claim(planned);
+  }
+
+  private long quietMillis() {
+    return Duration.ofSeconds(rule.options().quietSeconds()).toMillis();
+  }
+
+  private long quietAt(StoredVersion version) {
+    return quietMillis() == 0 ? 0 : version.createdMillis() + quietMillis();
+  }
+
+  /// Returns whether the next version arrived within the quiet time.
+  private boolean grewFurther(StoredVersion version) {
+    return quietMillis() > 0
+        && parts
+            .versions()
+            .list(KeyScope.of(version.bucket(), version.key()), true, Optional.empty())
+            .takeWhile(newer -> !newer.version().equals(version.id()))
+            .reduce((_, older) -> older)
+            .filter(next -> !next.deleteMarker() && next.createdMillis() < quietAt(version))
+            .isPresent();
+  }
+
+  /// Returns whether a key is an analysis result that the rule should skip because no pattern
+  /// selects it explicitly. A program does read the results of recordings stored elsewhere, which
+  /// is how rules are chained.
+  private boolean isUnnamedResult(String key) {
+    RuleScope scope = scope();
+    if (!AnalysisResults.includes(key, this::head)
+        || Stream.concat(
+                Stream.of(scope.selection().path(scope.selection().name())),
+                rule.definition().include().stream())
+            .anyMatch(pattern -> AnalysisResults.isNamed(pattern, key))) {
+      return false;
+    }
+    return action instanceof AnalysisAction
+        || ("/" + scope.selection().path(key)).contains("/" + AnalysisResults.FOLDER)
+        || new FileAnalyses(parts.catalog())
+            .under(new KeyScope(scope.bucket(), AnalysisResults.folderOf(key)))
+            .findFirst()
+            .filter(analysis -> scope.input().covers(analysis.mainFile()))
+            .isPresent();
+  }
+
+  private String head(String key) {
+    return parts
+        .versions()
+        .find(scope().current(new ObjectKey(key)))
+        .map(file -> new StoredSource(parts.engine().files(), ObjectRef.of(file), file.sizeBytes()))
+        .map(file -> new String(file.bytes(0, AnalysisResults.HEAD_BYTES), StandardCharsets.UTF_8))
+        .orElse("");
+  }
+
+  private RuleScope scope() {
+    return ownership.names().scope();
+  }
+}

@@ -1,0 +1,213 @@
+package dev.millrace.rules;
+
+import static dev.millrace.records.UncheckedVersionLookup.unlessMissing;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.analysis.cohort.CohortTable;
+import dev.millrace.analysis.cohort.OutdatedSummaries;
+import dev.millrace.analysis.cohort.Summaries;
+import dev.millrace.analysis.io.Json;
+import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.report.Totals;
+import dev.millrace.analysis.run.StoredSource;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Files;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.CohortOperations.RecordingSummary;
+import dev.millrace.model.AnalysisResults;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.quota.Quota;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Row;
+import dev.millrace.tables.Source;
+import java.io.ByteArrayInputStream;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// Keeps a rule's summary files up to date: `cohort.csv` and `report.json` next to the results of
+/// an analysis rule, or the result of a [SummaryAction]. Thread-safe.
+record SummaryWriter(RuleParts parts, StoredRule rule) {
+  /// @param outcomes the outcome counter of the [RuleProgress] that the files reflect
+  /// @param failure why the files couldn't be written
+  /// @param errorInfo the code and details of `failure`, from feature format 13 on
+  record Written(long outcomes, Optional<String> failure, Optional<ErrorInfo> errorInfo) {
+    Optional<ErrorMessage> error() {
+      return failure.map(text -> new ErrorMessage(text, errorInfo));
+    }
+  }
+
+  /// The key is the rule's id.
+  static final Kind<Written> KIND = new Kind<>("rule-cohort", Written.class, Kind.Access.NONE);
+
+  /// Limits the size of the table, which is built in memory from all reports.
+  private static final int MAX_RECORDINGS = 50_000;
+
+  Written written() {
+    return parts
+        .records()
+        .get(KIND, rule.id())
+        .map(Row::value)
+        .orElse(new Written(0, Optional.empty(), Optional.empty()));
+  }
+
+  boolean isDue(RuleProgress progress) {
+    return rule.summarizes() && written().outcomes() != progress.outcomes();
+  }
+
+  /// Returns the quota error that prevented the summary from being written, without the summary's
+  /// name.
+  Optional<ErrorMessage> refusal(RuleProgress progress) {
+    return !rule.summarizes() || isDue(progress)
+        ? Optional.empty()
+        : written()
+            .error()
+            .map(why -> why.reworded(why.text().substring(why.text().indexOf(": ") + 2)))
+            .filter(why -> Quota.refused(why).isPresent());
+  }
+
+  /// Writes the summary files if they are out of date and the rule has no queued files.
+  void run() {
+    TrackedFileStore trackedFiles = parts.trackedFiles(rule);
+    RuleProgress progress = trackedFiles.progress();
+    if (progress.busy() || progress.problem().isPresent() || !isDue(progress)) {
+      return;
+    }
+    writeNow(trackedFiles);
+  }
+
+  /// Writes the files even if the rule is busy. Recordings that are being analysed get no row.
+  void writeNow(TrackedFileStore trackedFiles) {
+    RuleProgress progress = trackedFiles.progress();
+    RuleAction current = parts.action(rule, parts.owner(rule));
+    Optional<ErrorMessage> failure = Optional.empty();
+    try {
+      switch (current) {
+        case AnalysisAction action -> write(trackedFiles, action);
+        case SummaryAction action -> action.write(rule, trackedFiles);
+        case EachAction _ -> {}
+      }
+    } catch (MillraceException e) {
+      if (e.code().kind() == ErrorCode.Kind.RETRYABLE || Catalog.inDoubt(e)) {
+        throw e;
+      }
+      String name = rule.summaryName().orElse(CohortTable.FILE);
+      ErrorMessage why = ErrorMessage.of(e.reworded(name + " is out of date: " + e.getMessage()));
+      failure = Optional.of(parts.records().storable(why.with("summary", name)));
+    }
+    var written =
+        new Written(
+            progress.outcomes(),
+            failure.map(ErrorMessage::text),
+            failure.flatMap(ErrorMessage::info));
+    parts.records().change(KIND.put(rule.id(), written));
+  }
+
+  private void write(TrackedFileStore trackedFiles, AnalysisAction action) {
+    List<OrphanedOutputs.MovedRecording> moved =
+        new OrphanedOutputs(parts, rule, trackedFiles, action)
+            .movedRecordings()
+            .limit(MAX_RECORDINGS + 1)
+            .toList();
+    if (moved.size()
+            + trackedFiles.progress().count(TrackedFile.State.DONE)
+            + trackedFiles.progress().count(TrackedFile.State.FAILED)
+        > MAX_RECORDINGS) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE,
+          "more than %s recordings: give the rule another input and output folder"
+              .formatted(MAX_RECORDINGS));
+    }
+    long outcomes = trackedFiles.progress().outcomes();
+    var table = new CohortTable();
+    var sum = new Totals.Sum();
+    trackedFiles.filesAfter("").forEach(file -> add(file, action, table, sum));
+    moved.forEach(one -> add(one.output(), one.recording(), false, action, table, sum));
+    // A file may have been erased in the meantime, so leave the summary to the next run.
+    if (parts.trackedFiles(rule).progress().outcomes() == outcomes
+        && !parts.erasing().getAsBoolean()) {
+      put(action.owner(), CohortTable.FILE, table.toCsv(), CohortTable::isTable);
+      put(
+          action.owner(),
+          Report.FILE,
+          Json.indented(sum.totals()).getBytes(UTF_8),
+          SummaryWriter::isReport);
+    } else {
+      throw new MillraceException(ErrorCode.UNAVAILABLE, "rule: its files have changed: try again");
+    }
+  }
+
+  private static void add(
+      TrackedFile file, AnalysisAction action, CohortTable table, Totals.Sum sum) {
+    String name = file.output().isEmpty() ? action.scope().path(file.key()) : file.output();
+    KeyScope recording = KeyScope.of(action.scope().bucket(), file.input());
+    if (file.state() == TrackedFile.State.FAILED) {
+      sum.addFailure(name, file.reason());
+      addRow(
+          table, name, recording, Summaries.failed(KeyPaths.name(recording.path()), file.reason()));
+    } else if (file.state() == TrackedFile.State.DONE
+        || (file.quietMillis().isPresent() && file.producer().isPresent())) {
+      add(name, recording, file.state() != TrackedFile.State.DONE, action, table, sum);
+    }
+  }
+
+  private static void add(
+      String output,
+      KeyScope recording,
+      boolean outdated,
+      AnalysisAction action,
+      CohortTable table,
+      Totals.Sum sum) {
+    action
+        .report(output)
+        .ifPresent(report -> {
+          sum.add(output, report);
+          RecordingSummary summary = Summaries.of(report);
+          addRow(table, output, recording, outdated ? OutdatedSummaries.mark(summary) : summary);
+        });
+  }
+
+  private static void addRow(
+      CohortTable table, String name, KeyScope recording, RecordingSummary summary) {
+    table.add(
+        name,
+        KeyPaths.name(KeyPaths.parent(recording.toString())),
+        KeyPaths.name(recording.path()),
+        summary);
+  }
+
+  private static boolean isReport(Source file) {
+    return AnalysisResults.includes(
+        Report.FILE, _ -> new String(file.bytes(0, AnalysisResults.HEAD_BYTES), UTF_8));
+  }
+
+  private void put(Caller owner, String name, byte[] content, Predicate<Source> replaceable) {
+    KeyScope output = rule.scope().output();
+    var key = new ObjectKey(output.path() + name);
+    Optional<StoredSource> present =
+        unlessMissing(
+            () -> StoredSource.of(parts.engine().files(), ObjectRef.current(output.bucket(), key)));
+    if (present.filter(replaceable.negate()).isPresent()) {
+      throw MillraceException.invalid(
+          "the folder has another file named " + name + ": rename it, and retry the rule");
+    }
+    if (present
+        .filter(file ->
+            file.sizeBytes() == content.length
+                && Arrays.equals(file.bytes(0, content.length), content))
+        .isEmpty()) {
+      parts
+          .guard()
+          .files(owner)
+          .put(Files.PutRequest.of(output.bucket(), key), new ByteArrayInputStream(content));
+    }
+  }
+}

@@ -1,0 +1,216 @@
+package dev.millrace.rules;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.RecordJson;
+import dev.millrace.model.JobId;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Reads and updates the records of the files that one rule tracks. A commit fails with
+/// `PRECONDITION_FAILED` if another ledger instance has committed since this one was opened. Any
+/// number of processes may therefore work on a rule at once, and none acts on an outdated view.
+/// Several threads may read, but only one may commit.
+final class TrackedFileStore {
+  /// An index entry that points from a companion to the file that needs it.
+  record Dependent(ObjectKey key) {}
+
+  /// The key is `RULE/KEY`.
+  static final Kind<TrackedFile> FILES =
+      new Kind<>("rule-file", TrackedFile.class, Kind.Access.NONE);
+
+  /// A copy of each file record that isn't done, keyed by `RULE/STATE/KEY` or `RULE/JOB/KEY`.
+  static final Kind<TrackedFile> BY_STATE =
+      new Kind<>("rule-file-by-state", TrackedFile.class, Kind.Access.NONE);
+
+  /// The key is `RULE/DIGEST OF THE COMPANION'S KEY/KEY`.
+  static final Kind<Dependent> BY_COMPANION =
+      new Kind<>("rule-file-by-companion", Dependent.class, Kind.Access.NONE);
+
+  /// A file with this many companions fits into one command, even if all of them are replaced.
+  private static final int MAX_COMPANIONS = 450;
+
+  /// A change to one file's record. `before` is empty for a new record, and `after` for a deleted
+  /// one.
+  record Transition(Optional<TrackedFile> before, Optional<TrackedFile> after) {
+    Transition(TrackedFile before, TrackedFile after) {
+      this(Optional.of(before), Optional.of(after));
+    }
+  }
+
+  private final Records records;
+  private final String id;
+  private final String writer;
+  private Row<RuleProgress> row;
+
+  TrackedFileStore(Records records, StoredRule rule, IdSource ids) {
+    this.records = records;
+    this.id = rule.id();
+    this.writer = ids.timeOrdered().toString();
+    this.row = records.get(RuleProgress.KIND, id).orElseThrow(TrackedFileStore::overtaken);
+  }
+
+  /// Returns whether a file's list of companions is small enough to be stored.
+  static boolean fits(TrackedFile file) {
+    return file.companions().isEmpty()
+        || (file.companions().size() <= MAX_COMPANIONS
+            && RecordJson.bytes(file).length <= RecordChange.VALUE_BYTES / 2);
+  }
+
+  static String statePrefix(String rule, TrackedFile.State state) {
+    return rule + "/" + state + "/";
+  }
+
+  RuleProgress progress() {
+    return row.value();
+  }
+
+  Optional<TrackedFile> file(ObjectKey key) {
+    return records.get(FILES, id + "/" + key).map(Row::value);
+  }
+
+  /// Returns the files whose key is `name`, with or without an extension.
+  Stream<TrackedFile> filesNamed(String name) {
+    return Stream.concat(
+            records.get(FILES, id + "/" + name).stream(),
+            records.stream(FILES, id + "/" + name + "."))
+        .map(Row::value);
+  }
+
+  /// The files after a key, in the order of a listing.
+  Stream<TrackedFile> filesAfter(String key) {
+    return Page.<Row<TrackedFile>>stream(last ->
+            records.list(
+                FILES,
+                id + "/",
+                Optional.of(last.map(Row::key).orElse(id + "/" + key)),
+                Limits.PAGE_ENTRIES))
+        .map(Row::value);
+  }
+
+  /// @param state QUEUED, INCOMPLETE or FAILED
+  Stream<TrackedFile> files(TrackedFile.State state) {
+    return progress().count(state) == 0
+        ? Stream.empty()
+        : records.stream(BY_STATE, statePrefix(id, state)).map(Row::value);
+  }
+
+  List<TrackedFile> files(JobId job) {
+    return records.stream(BY_STATE, id + "/" + job + "/").map(Row::value).toList();
+  }
+
+  Optional<TrackedFile> firstQueued() {
+    return progress().count(TrackedFile.State.QUEUED) == 0
+        ? Optional.empty()
+        : records
+            .list(BY_STATE, statePrefix(id, TrackedFile.State.QUEUED), Optional.empty(), 1)
+            .entries()
+            .stream()
+            .map(Row::value)
+            .findFirst();
+  }
+
+  /// The files that have this one as a companion.
+  Stream<ObjectKey> dependents(ObjectKey companion) {
+    return records.stream(BY_COMPANION, companionPrefix(companion)).map(it -> it.value().key());
+  }
+
+  /// Applies transitions, using as many commands as needed. Each file's record changes atomically
+  /// with the counts.
+  void apply(List<Transition> transitions) {
+    List<RecordChange> changes = new ArrayList<>();
+    RuleProgress next = progress();
+    long bytes = 0;
+    for (Transition one : transitions) {
+      if (one.before().equals(one.after())) {
+        continue;
+      }
+      List<RecordChange> own = changes(one);
+      if (changes.size() + own.size() >= RecordChange.COMMAND_CHANGES
+          || bytes > RecordChange.COMMAND_BYTES / 2) {
+        commit(next, changes);
+        changes.clear();
+        bytes = 0;
+      }
+      changes.addAll(own);
+      bytes += RecordChange.valueBytes(own);
+      next = one.before().isPresent() ? next.plus(one.before().get(), -1) : next;
+      next = one.after().isPresent() ? next.plus(one.after().get(), 1) : next;
+    }
+    if (!changes.isEmpty()) {
+      commit(next, changes);
+    }
+  }
+
+  /// Returns the record changes for a transition. The catalog applies changes in order, so a record
+  /// that is deleted and then put remains.
+  private List<RecordChange> changes(Transition transition) {
+    List<RecordChange> changes = new ArrayList<>();
+    transition
+        .before()
+        .ifPresent(file -> {
+          if (transition.after().isEmpty()) {
+            changes.add(FILES.delete(id + "/" + file.key()));
+          }
+          changes.add(BY_STATE.delete(stateKey(file)));
+          file.companions()
+              .forEach(
+                  other -> changes.add(BY_COMPANION.delete(companionPrefix(other) + file.key())));
+        });
+    transition
+        .after()
+        .ifPresent(file -> {
+          changes.add(FILES.put(id + "/" + file.key(), file));
+          if (file.state() != TrackedFile.State.DONE) {
+            changes.add(BY_STATE.put(stateKey(file), file));
+          }
+          file.companions()
+              .forEach(other ->
+                  changes.add(
+                      BY_COMPANION.put(
+                          companionPrefix(other) + file.key(), new Dependent(file.key()))));
+        });
+    return changes;
+  }
+
+  void commit(RuleProgress next) {
+    commit(next, List.of());
+  }
+
+  void commit(RuleProgress next, List<RecordChange> together) {
+    records.change(
+        Stream.concat(
+                together.stream(),
+                Stream.of(RuleProgress.KIND.replace(row, next.writtenBy(writer))))
+            .toList());
+    row =
+        records
+            .get(RuleProgress.KIND, id)
+            .filter(it -> it.value().writer().equals(writer))
+            .orElseThrow(TrackedFileStore::overtaken);
+  }
+
+  private String stateKey(TrackedFile file) {
+    return id + "/" + (file.inJob() ? file.job().orElseThrow() : file.state()) + "/" + file.key();
+  }
+
+  private String companionPrefix(ObjectKey companion) {
+    return id + "/" + Sha256.of(companion.utf8()) + "/";
+  }
+
+  private static MillraceException overtaken() {
+    return new MillraceException(
+        ErrorCode.PRECONDITION_FAILED, "rule: it has changed in the meantime: try again");
+  }
+}

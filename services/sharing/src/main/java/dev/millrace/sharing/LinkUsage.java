@@ -1,0 +1,128 @@
+package dev.millrace.sharing;
+
+import dev.millrace.model.ByteRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The download count of one link, and the downloads that can still be resumed. Immutable.
+///
+/// A request that starts at the first byte is a new download. Any other request resumes the latest
+/// download of the same version from the same address, provided that its byte budget isn't used up.
+/// Otherwise it is a new download too.
+///
+/// A download's budget is just under twice the file's size, because bytes that were sent may not
+/// have arrived. Once the whole file has been sent, only the amount that may have been in flight
+/// can be fetched again. Range requests therefore never yield a second complete copy. A request's
+/// bytes are charged before they are sent, and unsent bytes are refunded.
+///
+/// @param resumable the resumable downloads, oldest first
+record LinkUsage(long downloads, List<Download> resumable) {
+  static final LinkUsage NONE = new LinkUsage(0, List.of());
+
+  /// How long a download can be resumed after its last request: one day.
+  static final long RESUME_MILLIS = 86_400_000L;
+
+  static final int MAX_RESUMABLE = 64;
+
+  /// An upper bound for the data in the socket buffers at both ends.
+  private static final long IN_FLIGHT_BYTES = 16 << 20;
+
+  /// A client that resumes has received at least a packet, or half of a smaller file.
+  private static final long ARRIVED_BYTES = 1024;
+
+  /// @param number the download's sequence number within the link, starting at 1
+  /// @param complete whether a request has finished after at least the file's size had been sent in
+  ///   total
+  record Download(
+      long number,
+      String address,
+      String version,
+      long sizeBytes,
+      long chargedBytes,
+      boolean complete,
+      long lastMillis) {
+    long leftBytes() {
+      long onItsWay = Math.min(IN_FLIGHT_BYTES, Math.max(sizeBytes / 2, sizeBytes - ARRIVED_BYTES));
+      return sizeBytes + (complete ? onItsWay : sizeBytes - 1) - chargedBytes;
+    }
+
+    Download with(long charged, boolean nowComplete, long millis) {
+      return new Download(number, address, version, sizeBytes, charged, nowComplete, millis);
+    }
+  }
+
+  /// A request for a part of a version.
+  record Request(String address, String version, long sizeBytes, ByteRange.Resolved part) {}
+
+  /// The result of admitting a request, including the updated usage.
+  ///
+  /// @param number the number of the download that the request belongs to
+  record Admission(LinkUsage usage, long number, boolean resumed) {}
+
+  LinkUsage {
+    resumable = List.copyOf(resumable);
+  }
+
+  /// Charges a request. The caller must refuse it if it isn't a resumption and the limit has been
+  /// reached.
+  Admission admit(Request request, long nowMillis) {
+    List<Download> open = new ArrayList<>(open(nowMillis));
+    long length = request.part().length();
+    Optional<Download> earlier =
+        open.reversed().stream()
+            .filter(one -> one.address.equals(request.address()))
+            .filter(one -> one.version.equals(request.version()))
+            .filter(one -> request.part().offset() > 0 && length <= one.leftBytes())
+            .findFirst();
+    if (earlier.isPresent()) {
+      Download resumed = earlier.get();
+      open.remove(resumed);
+      open.add(resumed.with(resumed.chargedBytes + length, resumed.complete, nowMillis));
+      return new Admission(new LinkUsage(downloads, open), resumed.number, true);
+    }
+    long number = downloads + 1;
+    open.add(
+        new Download(
+            number,
+            request.address(),
+            request.version(),
+            request.sizeBytes(),
+            length,
+            false,
+            nowMillis));
+    if (open.size() > MAX_RESUMABLE) {
+      open.remove(open.stream().filter(Download::complete).findFirst().orElse(open.getFirst()));
+    }
+    return new Admission(new LinkUsage(number, open), number, false);
+  }
+
+  /// Counts one more download, which can't be resumed.
+  LinkUsage plusOne() {
+    return new LinkUsage(downloads + 1, resumable);
+  }
+
+  /// Returns the usage after a request has finished, refunding its unsent bytes.
+  LinkUsage afterRequest(long number, long unsentBytes, long nowMillis) {
+    return new LinkUsage(
+        downloads,
+        resumable.stream()
+            .map(one ->
+                one.number != number
+                    ? one
+                    : one.with(
+                        one.chargedBytes - unsentBytes,
+                        one.complete || (unsentBytes == 0 && one.chargedBytes >= one.sizeBytes),
+                        nowMillis))
+            .toList());
+  }
+
+  /// Whether a request from this address could be a resumption.
+  boolean mayResume(String address, long nowMillis) {
+    return open(nowMillis).stream().anyMatch(one -> one.address.equals(address));
+  }
+
+  private List<Download> open(long nowMillis) {
+    return resumable.stream().filter(one -> nowMillis - one.lastMillis < RESUME_MILLIS).toList();
+  }
+}

@@ -1,0 +1,500 @@
+package dev.millrace.catalog.state;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Content;
+import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.NotFoundErrors;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.ObjectVersion;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.catalog.IfReplaceable;
+import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.catalog.PublishStep;
+import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.catalog.ListingRow;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Decides the effect of a command without changing the tables. It either yields records and a
+/// result, or refuses the command. The same command on the same tables always has the same outcome.
+/// [JobDecider] handles the commands for jobs.
+final class CommandDecider {
+  private final Rows rows;
+  private final long timeMillis;
+  private final long lockMillis;
+  private final int format;
+  private final List<CatalogRecord> records;
+
+  /// The sequence numbers used by this command so far. The tables don't show its new versions yet.
+  private int sequencesTaken;
+
+  /// @param time when the leader accepted the command
+  /// @param format the format of the log entry that contains the command
+  /// @param records receives the decided changes, which must be ignored after a refusal
+  CommandDecider(CatalogView view, EntryTime time, int format, List<CatalogRecord> records) {
+    this.rows = new Rows(view);
+    this.timeMillis = time.millis();
+    this.lockMillis = time.lockMillis();
+    this.format = format;
+    this.records = records;
+  }
+
+  /// @throws MillraceException of kind USER when the command is refused; of any other kind when the
+  ///   tables can't be read
+  Object decide(CatalogCommand<?> command) {
+    return switch (command) {
+      case CatalogCommand.CreateBucket create ->
+          createBucket(create.name(), create.policy(), BucketSettings.VERSIONED);
+      case ObjectCommand<?> object ->
+          new ObjectRules(new ObjectState(this, rows, timeMillis, records), lockMillis)
+              .decide(object);
+      case CatalogCommand.DeleteBucket delete -> deleteBucket(delete);
+      case CatalogCommand.CommitVersion commit -> commit(commit);
+      case CatalogCommand.ImportVersion version ->
+          addVersion(
+              rows.requireBucket(version.bucket()),
+              version.key(),
+              version.id(),
+              version.createdMillis(),
+              version.stored());
+      case CatalogCommand.AddDeleteMarker add -> addDeleteMarker(add);
+      case CatalogCommand.DestroyVersion destroy -> destroy(destroy);
+      case CatalogCommand.CopyVersion copy -> copy(copy);
+      case CatalogCommand.CreateVolume create -> createVolume(create);
+      case CatalogCommand.ChangeVolume change -> changeVolume(change.next());
+      case CatalogCommand.SetBucketPolicy set -> setPolicy(set);
+      case CatalogCommand.SealVolume seal -> sealVolume(seal);
+      case CatalogCommand.ForgetChunks forget -> forgetChunks(forget);
+      case CatalogCommand.CondemnChunks condemn -> condemn(condemn);
+      case CatalogCommand.ReplaceChunks replace -> replaceChunks(replace);
+      case CatalogCommand.RewrapKeys rewrap -> rewrap(rewrap);
+      case CatalogCommand.Fenced<?> fenced -> decide(fenced.command());
+      case CatalogCommand.ChangeRecords change ->
+          RecordRows.decide(rows.view(), change.changes(), records);
+      case CatalogCommand.WithRecords<?> with -> {
+        RecordRows.decide(rows.view(), with.changes(), records);
+        yield decide(with.command());
+      }
+      case CatalogCommand.IfCurrent<?> condition -> ifCurrent(condition);
+      case IfReplaceable<?> guarded -> ifReplaceable(guarded);
+      case CatalogCommand.SetLease set -> LeaseRows.decide(rows.view(), set.lease(), records);
+      case CatalogCommand.SetRegistry set -> RegistryRow.decide(rows.view(), set, records);
+      case CatalogCommand.AcceptJob accept -> jobs().accept(accept);
+      case CatalogCommand.RecordTasks tasks -> jobs().recordTasks(tasks);
+      case CatalogCommand.PublishJob publish -> jobs().publish(publish);
+      case CatalogCommand.PublishFiles publish -> jobs().publish(publish);
+      case PublishStep publish -> jobs().publish(publish);
+      case CatalogCommand.ReplaceOutputs replace ->
+          jobs()
+              .replaceOutputs(
+                  rows.requireBucket(replace.bucket()), replace.files(), replace.removals());
+      case CatalogCommand.EndJob end -> jobs().end(end);
+      case CatalogCommand.ForgetJob forget -> jobs().forget(forget);
+      case CatalogCommand.RedactJob redact -> jobs().redact(redact);
+      case CatalogCommand.RestoreJob restore -> jobs().restore(restore.job());
+      case CatalogCommand.RetryJob retry -> jobs().retry(retry);
+      case CatalogCommand.ReuseResult reuse -> jobs().reuse(reuse, Optional.empty());
+      case CatalogCommand.IndexJobs _ -> {
+        records.add(new CatalogRecord.JobsIndexed());
+        yield Done.DONE;
+      }
+      case CatalogCommand.CountUsage _ -> {
+        records.add(new CatalogRecord.UsageCounted());
+        yield Done.DONE;
+      }
+      case CatalogCommand.Touch _, CatalogCommand.RequireFormat _ -> Done.DONE;
+    };
+  }
+
+  private JobDecider jobs() {
+    return new JobDecider(this, rows, timeMillis, format, records);
+  }
+
+  private Object ifCurrent(CatalogCommand.IfCurrent<?> condition) {
+    Bucket bucket = rows.requireBucket(condition.bucket());
+    condition.require(rows.current(bucket.id(), condition.key().utf8()).map(ListingRow::id));
+    return decide(condition.command());
+  }
+
+  private Object ifReplaceable(IfReplaceable<?> guarded) {
+    int first = records.size();
+    // A job that reuses a result records the policy, so that a rerun of it can apply the same one.
+    Object result =
+        guarded.command() instanceof CatalogCommand.ReuseResult reuse
+            ? jobs().reuse(reuse, Optional.of(guarded.policy()))
+            : decide(guarded.command());
+    var _ =
+        new OverwriteCheck(rows).apply(guarded.policy(), records.subList(first, records.size()));
+    return result;
+  }
+
+  Bucket createBucket(BucketName name, StoragePolicy policy, BucketSettings settings) {
+    if (rows.bucket(name).isPresent()) {
+      throw new MillraceException(
+          ErrorCode.BUCKET_EXISTS,
+          "bucket '" + name + "': it already exists: use it or choose another name");
+    }
+    Bucket bucket =
+        new Bucket(rows.last(Rows.Counter.BUCKET) + 1, name, policy, timeMillis, false, settings);
+    records.add(new CatalogRecord.BucketMade(bucket));
+    return bucket;
+  }
+
+  private Bucket setPolicy(CatalogCommand.SetBucketPolicy set) {
+    Bucket bucket = rows.requireBucket(set.name()).with(set.policy(), set.fullWrites());
+    records.add(new CatalogRecord.BucketChanged(bucket));
+    return bucket;
+  }
+
+  private Done deleteBucket(CatalogCommand.DeleteBucket delete) {
+    Bucket bucket = rows.requireBucket(delete.name());
+    byte[] prefix = Keys.number(bucket.id());
+    try (CatalogView.RowCursor versions = rows.view().rows(Table.VERSIONS)) {
+      versions.seek(prefix);
+      if (versions.valid() && Keys.startsWith(versions.key(), prefix)) {
+        throw new MillraceException(
+            ErrorCode.BUCKET_NOT_EMPTY,
+            "bucket '%s': not empty: remove its versions and delete markers first (list them with 'millrace ls --versions')"
+                .formatted(delete.name()));
+      }
+    }
+    records.add(new CatalogRecord.BucketRemoved(bucket));
+    return Done.DONE;
+  }
+
+  private StoredVersion commit(CatalogCommand.CommitVersion commit) {
+    Bucket bucket = rows.requireBucket(commit.bucket());
+    Optional<StoredVersion> there = storedBefore(bucket, commit.key(), commit.id());
+    if (there.isPresent()) {
+      return there.get();
+    }
+    checkPrecondition(bucket, commit.key(), commit.precondition());
+    return newVersion(bucket, commit.key(), commit.id(), timeMillis, commit.stored());
+  }
+
+  private void checkPrecondition(Bucket bucket, ObjectKey key, Precondition precondition) {
+    switch (precondition) {
+      case Precondition.None none -> {}
+      case Precondition.Absent absent -> {
+        if (current(bucket, key).isPresent()) {
+          throw new MillraceException(
+              ErrorCode.PRECONDITION_FAILED,
+              bucket.name() + "/" + key + ": it already exists: nothing was changed");
+        }
+      }
+      case Precondition.Matches matches -> {
+        String etag = current(bucket, key).map(ListingRow::etag).orElse("none");
+        if (!etag.equals(matches.etag())) {
+          throw new MillraceException(
+              ErrorCode.PRECONDITION_FAILED,
+              "%s/%s: its etag is %s, not %s: nothing was changed; check its current state and try again"
+                  .formatted(bucket.name(), key, etag, matches.etag()));
+        }
+      }
+    }
+  }
+
+  private Optional<ListingRow> current(Bucket bucket, ObjectKey key) {
+    return rows.current(bucket.id(), key.utf8()).filter(row -> !row.deleteMarker());
+  }
+
+  /// Adds a new version of a key, or returns the existing version that has this id.
+  StoredVersion addVersion(
+      Bucket bucket, ObjectKey key, VersionId id, long createdMillis, Stored stored) {
+    return storedBefore(bucket, key, id)
+        .orElseGet(() -> newVersion(bucket, key, id, createdMillis, stored));
+  }
+
+  /// Adds new versions of several keys, in order. A version whose id exists already stays as it is.
+  void addVersions(Bucket bucket, List<CatalogCommand.PublishedFile> files) {
+
+    List<ObjectKey> added = new ArrayList<>();
+    for (CatalogCommand.PublishedFile file : files) {
+      if (storedBefore(bucket, file.key(), file.versionId()).isEmpty()) {
+        newVersion(bucket, file.key(), file.versionId(), nextSequence(), timeMillis, file.stored());
+        added.add(file.key());
+      }
+    }
+    // Remove the replaced versions last, because a new version may refer to the chunks of a version
+    // that another new one replaces.
+    added.forEach(key -> replaceNullVersion(bucket, key));
+  }
+
+  /// Returns the existing version that has this id, if any.
+  private Optional<StoredVersion> storedBefore(Bucket bucket, ObjectKey key, VersionId id) {
+    Optional<ObjectVersion> there = executedBefore(bucket, key, id);
+    if (there.isPresent() && !(there.get() instanceof StoredVersion)) {
+      throw idTaken(id, bucket.name(), key);
+    }
+    return there.map(StoredVersion.class::cast);
+  }
+
+  private StoredVersion newVersion(
+      Bucket bucket, ObjectKey key, VersionId id, long createdMillis, Stored stored) {
+    StoredVersion version = newVersion(bucket, key, id, nextSequence(), createdMillis, stored);
+    replaceNullVersion(bucket, key);
+    return version;
+  }
+
+  /// Adds a version or delete marker as it is.
+  void append(Bucket bucket, ObjectVersion version) {
+    if (rows.place(version.id()).isPresent()) {
+      throw idTaken(version.id(), bucket.name(), version.key());
+    }
+    if (version instanceof StoredVersion stored
+        && stored.stored().content() instanceof Content.Chunked(Manifest manifest)) {
+      refuseFreed(manifest);
+    }
+    records.add(new CatalogRecord.VersionAdded(bucket.id(), version));
+  }
+
+  /// Removes the version that a new version or delete marker replaces. Call this after adding the
+  /// new one, so that the reference count of shared chunks never drops to zero. No lock check is
+  /// needed, because a bucket with object lock never replaces versions.
+  private void replaceNullVersion(Bucket bucket, ObjectKey key) {
+    if (bucket.settings().replaces()) {
+      rows.nullVersion(bucket, key)
+          .ifPresent(old -> records.add(new CatalogRecord.VersionRemoved(bucket.id(), old)));
+    }
+  }
+
+  private StoredVersion newVersion(
+      Bucket bucket,
+      ObjectKey key,
+      VersionId id,
+      long sequence,
+      long createdMillis,
+      Stored stored) {
+    if (stored.content() instanceof Content.Chunked chunked) {
+      refuseFreed(chunked.manifest());
+    }
+    StoredVersion version =
+        new StoredVersion(
+            bucket.name(),
+            key,
+            id,
+            sequence,
+            createdMillis,
+            bucket.settings().applyTo(stored, createdMillis),
+            bucket.settings().replaces(),
+            Optional.empty());
+    records.add(new CatalogRecord.VersionAdded(bucket.id(), version));
+    return version;
+  }
+
+  long nextSequence() {
+    return rows.last(Rows.Counter.SEQUENCE) + ++sequencesTaken;
+  }
+
+  /// Returns the existing version or delete marker that has this id, if any.
+  private Optional<ObjectVersion> executedBefore(Bucket bucket, ObjectKey key, VersionId id) {
+    Optional<Rows.Place> place = rows.place(id);
+    if (place.isPresent() && !place.get().of(bucket.id(), key.utf8())) {
+      throw idTaken(id, bucket.name(), key);
+    }
+    return place.map(at -> rows.version(bucket.name(), key, bucket.id(), at.sequence()));
+  }
+
+  private static MillraceException idTaken(VersionId id, BucketName bucket, ObjectKey key) {
+    return MillraceException.invalid(
+        "version " + id + " for " + bucket + "/" + key + ": another has this id: make a new id");
+  }
+
+  /// Rejects references to freed chunks, whose bytes may already be gone. It also rejects chunks in
+  /// a lost volume, and uncommitted chunks that are so old that any mark condemning them may have
+  /// been dropped.
+  void refuseFreed(Manifest manifest) {
+    boolean tooOld =
+        manifest.leasedMillis().isPresent()
+            && manifest.leasedMillis().getAsLong() < rows.last(Rows.Counter.PARDON);
+    long checkedVolume = 0;
+    for (ChunkId chunk : RecordApplier.chunks(manifest)) {
+      if (!chunk.inline() && chunk.volumeNumber() != checkedVolume) {
+        refuseLost(chunk.volume());
+        checkedVolume = chunk.volumeNumber();
+      }
+      if (rows.garbage(chunk)
+          || rows.condemned(chunk).isPresent()
+          || (tooOld && rows.count(chunk) == 0)) {
+        throw new MillraceException(
+            ErrorCode.CHUNK_GONE,
+            "stored bytes: they were abandoned and are being freed: write them again");
+      }
+    }
+  }
+
+  private void refuseLost(VolumeId id) {
+    Optional<Volume> volume = rows.volume(id);
+    if (volume.isPresent() && volume.get().state() == Volume.State.LOST) {
+      throw new MillraceException(
+          ErrorCode.CHUNK_GONE,
+          "stored bytes: all copies of volume " + id + " are lost: write them again");
+    }
+  }
+
+  DeleteMarker addDeleteMarker(CatalogCommand.AddDeleteMarker add) {
+    Bucket bucket = rows.requireBucket(add.bucket());
+    Optional<ObjectVersion> there = executedBefore(bucket, add.key(), add.id());
+    if (there.isPresent()) {
+      if (there.get() instanceof DeleteMarker marker) {
+        return marker;
+      }
+      throw idTaken(add.id(), add.bucket(), add.key());
+    }
+    DeleteMarker marker =
+        new DeleteMarker(
+            bucket.name(),
+            add.key(),
+            add.id(),
+            nextSequence(),
+            timeMillis,
+            bucket.settings().replaces(),
+            Optional.empty());
+    if (bucket.settings().versioning() != BucketSettings.Versioning.OFF) {
+      records.add(new CatalogRecord.VersionAdded(bucket.id(), marker));
+    }
+    replaceNullVersion(bucket, add.key());
+    return marker;
+  }
+
+  private Done destroy(CatalogCommand.DestroyVersion destroy) {
+    Bucket bucket = rows.requireBucket(destroy.bucket());
+    ObjectVersion version =
+        rows.version(bucket, destroy.key(), destroy.id())
+            .orElseThrow(() ->
+                NotFoundErrors.version(
+                    ObjectRefs.of(destroy.bucket(), destroy.key(), destroy.id())));
+    ObjectRules.requireUnlocked(version, lockMillis, false);
+    records.add(new CatalogRecord.VersionRemoved(bucket.id(), version));
+    return Done.DONE;
+  }
+
+  private StoredVersion copy(CatalogCommand.CopyVersion copy) {
+    Bucket target = rows.requireBucket(copy.bucket());
+    if (executedBefore(target, copy.key(), copy.id()).orElse(null)
+        instanceof StoredVersion version) {
+      return version;
+    }
+    StoredVersion source = source(copy.source());
+
+    return addVersion(target, copy.key(), copy.id(), timeMillis, copy.applyTo(source.stored()));
+  }
+
+  /// Returns the version that `ref` refers to, which must not be a delete marker.
+  ///
+  /// @throws MillraceException NO_SUCH_BUCKET, NO_SUCH_KEY, NO_SUCH_VERSION
+  StoredVersion source(ObjectRef ref) {
+    ObjectVersion version = ObjectRefs.find(rows, ref);
+    if (version instanceof StoredVersion stored) {
+      return stored;
+    }
+    throw NotFoundErrors.deleted(ref, version.id());
+  }
+
+  private Volume createVolume(CatalogCommand.CreateVolume create) {
+    Volume volume =
+        new Volume(
+            new VolumeId(rows.last(Rows.Counter.VOLUME) + 1),
+            create.policy(),
+            create.members(),
+            Volume.State.OPEN,
+            format >= FeatureFormat.IDS ? 1 : 0);
+    records.add(new CatalogRecord.VolumeSet(volume));
+    return volume;
+  }
+
+  private Done changeVolume(Volume next) {
+    if (rows.volume(next.id()).filter(row -> row.epoch() + 1 == next.epoch()).isEmpty()) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "volume " + next.id() + ": it was changed in the meantime: list the volumes again");
+    }
+    records.add(new CatalogRecord.VolumeSet(next));
+    return Done.DONE;
+  }
+
+  private Done sealVolume(CatalogCommand.SealVolume seal) {
+    Volume volume =
+        rows.volume(seal.id())
+            .orElseThrow(() ->
+                MillraceException.invalid(
+                    "volume " + seal.id() + ": no such volume: list the volumes again"));
+    if (volume.state() != Volume.State.SEALED) {
+      records.add(new CatalogRecord.VolumeSet(volume.sealed()));
+    }
+    return Done.DONE;
+  }
+
+  private Done forgetChunks(CatalogCommand.ForgetChunks forget) {
+    for (ChunkId chunk : forget.chunks()) {
+      if (rows.garbage(chunk)) {
+        records.add(new CatalogRecord.GarbageForgotten(chunk));
+      }
+    }
+    return Done.DONE;
+  }
+
+  private Set<ChunkId> condemn(CatalogCommand.CondemnChunks condemn) {
+    List<ChunkId> unnamed =
+        condemn.chunks().stream()
+            .filter(chunk -> rows.count(chunk) == 0 && !rows.garbage(chunk))
+            .toList();
+    if (!unnamed.isEmpty()) {
+      // Marks are compared with lease times, so their times must never decrease.
+      long markMillis = Math.max(timeMillis, rows.last(Rows.Counter.PEAK_TIME));
+      records.add(new CatalogRecord.ChunksCondemned(unnamed, markMillis));
+    }
+    return Set.copyOf(unnamed);
+  }
+
+  private Done replaceChunks(CatalogCommand.ReplaceChunks replace) {
+    refuseFreed(replace.replacements());
+    for (ObjectRef ref : replace.versions().stream().distinct().toList()) {
+      rows.stored(ref)
+          .map(old ->
+              new CatalogRecord.ChunksReplaced(
+                  rows.requireBucket(ref.bucket()).id(), old, replace.applyTo(old)))
+          .filter(change -> !change.after().equals(change.before()))
+          .ifPresent(records::add);
+    }
+    return Done.DONE;
+  }
+
+  private Integer rewrap(CatalogCommand.RewrapKeys rewrap) {
+    Set<VersionId> replaced = new HashSet<>();
+    for (CatalogCommand.Rewrap row : rewrap.rows()) {
+      Optional<Bucket> bucket = rows.bucket(row.version().bucket());
+      Optional<VersionId> id = row.version().version();
+      if (bucket.isEmpty() || id.isEmpty()) {
+        continue;
+      }
+      if (rows.version(bucket.get(), row.version().key(), id.get()).orElse(null)
+              instanceof StoredVersion version
+          && version.stored().key().equals(row.expected())
+          && replaced.add(id.get())) {
+        records.add(
+            new CatalogRecord.VersionChanged(
+                bucket.get().id(), version.with(version.stored().with(row.replacement()))));
+      }
+    }
+    return replaced.size();
+  }
+}

@@ -1,0 +1,174 @@
+package dev.millrace.catalog.state;
+
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
+import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.NotFoundErrors;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.ObjectVersion;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.catalog.IfReplaceable;
+import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.PublishStep;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// The part of a command's result that can't be recovered from the command or the tables. It is
+/// enough to reproduce the result when the command is resent.
+///
+/// @param number the id or sequence number assigned to what the command created, or a count; 0 if
+///   there is none
+/// @param millis the creation time; 0 if the result has none
+record CompactResult(long number, long millis) {
+  static CompactResult of(Object result) {
+    return switch (result) {
+      case Bucket bucket -> new CompactResult(bucket.id(), bucket.createdMillis());
+      case ObjectVersion version -> new CompactResult(version.sequence(), version.createdMillis());
+      case Volume volume -> new CompactResult(volume.id().value(), 0);
+      case ObjectCommand.Deletion deletion -> new CompactResult(deletion.number(), 0);
+      case Integer count -> new CompactResult(count, 0);
+      default -> new CompactResult(0, 0);
+    };
+  }
+
+  /// Reconstructs the command's result. A volume, a job, or a version whose content isn't in the
+  /// command is returned in its current state.
+  ///
+  /// @throws dev.millrace.base.MillraceException NO_SUCH_BUCKET, NO_SUCH_VERSION or NO_SUCH_JOB if
+  ///   it has been removed since
+  Object of(CatalogCommand<?> command, Rows rows) {
+    return switch (command) {
+      case CatalogCommand.Fenced<?> fenced -> of(fenced.command(), rows);
+      case CatalogCommand.WithRecords<?> with -> of(with.command(), rows);
+      case IfReplaceable<?> guarded -> of(guarded.command(), rows);
+      case CatalogCommand.IfCurrent<?> condition -> of(condition.command(), rows);
+      case CatalogCommand.CreateBucket create ->
+          new Bucket(
+              number, create.name(), create.policy(), millis, false, BucketSettings.VERSIONED);
+      case CatalogCommand.SetBucketPolicy set ->
+          new Bucket(
+              number,
+              set.name(),
+              set.policy(),
+              millis,
+              set.fullWrites(),
+              settings(rows, set.name()));
+      case ObjectCommand.MakeBucket make ->
+          new Bucket(number, make.name(), make.policy(), millis, false, make.settings());
+      case ObjectCommand.Configure configure -> rows.requireBucket(configure.name());
+      case ObjectCommand.Put put -> added(rows, put.bucket(), put.key(), put.id(), put.stored());
+      case ObjectCommand.ImportObject object ->
+          version(rows, object.bucket(), object.key(), Optional.of(object.id()));
+      case ObjectCommand.ImportMarker _,
+          ObjectCommand.Promote _,
+          ObjectCommand.ImportDetails _,
+          ObjectCommand.Move _ ->
+          Done.DONE;
+      case ObjectCommand.Delete _ -> ObjectCommand.Deletion.ofNumber(number);
+      case ObjectCommand.Amend amend -> amended(rows, amend.ref());
+      case CatalogCommand.CommitVersion commit -> committed(commit, rows);
+      case CatalogCommand.ImportVersion version ->
+          new StoredVersion(
+              version.bucket(),
+              version.key(),
+              version.id(),
+              number,
+              millis,
+              version.stored(),
+              false,
+              Optional.empty());
+      case CatalogCommand.AddDeleteMarker add ->
+          new DeleteMarker(
+              add.bucket(),
+              add.key(),
+              add.id(),
+              number,
+              millis,
+              settings(rows, add.bucket()).replaces(),
+              Optional.empty());
+      case CatalogCommand.CopyVersion copy ->
+          version(rows, copy.bucket(), copy.key(), Optional.of(copy.id()));
+      case CatalogCommand.CreateVolume _ -> rows.volume(new VolumeId(number)).orElseThrow();
+      case CatalogCommand.CondemnChunks condemn ->
+          condemn.chunks().stream()
+              .filter(chunk -> rows.condemned(chunk).isPresent())
+              .collect(Collectors.toUnmodifiableSet());
+      case CatalogCommand.RewrapKeys _ -> (int) number;
+      case CatalogCommand.AcceptJob accept -> rows.requireJob(accept.id());
+      case CatalogCommand.PublishFiles publish -> rows.requireJob(publish.id());
+      case PublishStep publish -> rows.requireJob(publish.id());
+      case CatalogCommand.EndJob end -> rows.requireJob(end.id());
+      case CatalogCommand.RetryJob retry -> rows.requireJob(retry.id());
+      case CatalogCommand.ReuseResult reuse -> rows.job(reuse.id());
+      case CatalogCommand.PublishJob publish -> {
+        var job = rows.requireJob(publish.id());
+        yield version(rows, job.spec().outputBucket(), job.spec().outputKey(), job.output());
+      }
+      case CatalogCommand.DeleteBucket _,
+          CatalogCommand.DestroyVersion _,
+          CatalogCommand.SealVolume _,
+          CatalogCommand.ChangeVolume _,
+          CatalogCommand.ForgetChunks _,
+          CatalogCommand.ReplaceChunks _,
+          CatalogCommand.SetRegistry _,
+          CatalogCommand.RecordTasks _,
+          CatalogCommand.SetLease _,
+          CatalogCommand.ChangeRecords _,
+          CatalogCommand.IndexJobs _,
+          CatalogCommand.CountUsage _,
+          CatalogCommand.RequireFormat _,
+          CatalogCommand.ForgetJob _,
+          CatalogCommand.RedactJob _,
+          CatalogCommand.RestoreJob _,
+          CatalogCommand.ReplaceOutputs _,
+          CatalogCommand.Touch _ ->
+          Done.DONE;
+    };
+  }
+
+  /// Reconstructs the result of a commit. If an earlier command stored other bytes under the same
+  /// version id, that version was the result.
+  private StoredVersion committed(CatalogCommand.CommitVersion commit, Rows rows) {
+    return rows.stored(ObjectRefs.of(commit.bucket(), commit.key(), commit.id()))
+        .filter(there ->
+            there.sequence() == number
+                && !there.stored().content().equals(commit.stored().content()))
+        .orElseGet(() -> added(rows, commit.bucket(), commit.key(), commit.id(), commit.stored()));
+  }
+
+  private StoredVersion added(
+      Rows rows, BucketName bucket, ObjectKey key, VersionId id, Stored stored) {
+    BucketSettings settings = settings(rows, bucket);
+    return new StoredVersion(
+        bucket,
+        key,
+        id,
+        number,
+        millis,
+        settings.applyTo(stored, millis),
+        settings.replaces(),
+        Optional.empty());
+  }
+
+  private static BucketSettings settings(Rows rows, BucketName bucket) {
+    return rows.bucket(bucket).map(Bucket::settings).orElse(BucketSettings.VERSIONED);
+  }
+
+  private static StoredVersion amended(Rows rows, ObjectRef ref) {
+    return rows.stored(ObjectRef.of(ObjectRefs.find(rows, ref)))
+        .orElseThrow(() -> NotFoundErrors.version(ref));
+  }
+
+  private static ObjectVersion version(
+      Rows rows, BucketName bucket, ObjectKey key, Optional<VersionId> id) {
+    return ObjectRefs.find(rows, new ObjectRef(bucket, key, id));
+  }
+}

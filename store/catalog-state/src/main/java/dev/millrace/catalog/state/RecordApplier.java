@@ -1,0 +1,401 @@
+package dev.millrace.catalog.state;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Check;
+import dev.millrace.base.Id128;
+import dev.millrace.base.Limits;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Extent;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectVersion;
+import dev.millrace.model.Provenance;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.model.catalog.SourceRecords;
+import dev.millrace.model.catalog.StoredRecord;
+import dev.millrace.model.task.JobHistory;
+import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.catalog.ListingRow;
+import dev.millrace.wire.catalog.ProvenanceCodec;
+import dev.millrace.wire.catalog.RowCodec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Applies decided records to the tables. It is the only code that applies them, and behaves
+/// identically on a leader, on a follower and after a restart.
+///
+/// It maintains these invariants:
+///
+/// - For each key that has a version, `objects` and `deleted` together have exactly one row, which
+///   describes the newest version.
+/// - `version_ids` has one row for each row of `versions`, and one for each alias.
+/// - `chunks` counts the references from the extents of versions, task results and held inputs.
+/// - No chunk is in both `chunks` and `garbage`, or in both `chunks` and `condemned`.
+/// - The job of each row in `results` is in `jobs`.
+final class RecordApplier {
+  private static final byte[] NO_BYTES = {};
+  private static final long CONDEMNED_MILLIS =
+      Duration.ofDays(CatalogCommand.CondemnChunks.CONDEMNED_DAYS).toMillis();
+
+  private final Overlay tables;
+  private final Rows rows;
+  private final UsageCounter usage;
+  private final boolean noteDescendants;
+  private final boolean notePardons;
+  private final boolean noteAddedSources;
+
+  /// @param format the format of the log entry that the records come from
+  RecordApplier(Overlay tables, int format, UsageCounter usage) {
+    this.usage = usage;
+    this.tables = tables;
+    this.rows = new Rows(tables);
+    this.noteDescendants = format >= FeatureFormat.DESCENDANTS;
+    this.notePardons = format >= FeatureFormat.CLUSTER;
+    this.noteAddedSources = format >= FeatureFormat.RELEASE_05;
+  }
+
+  void replay(CatalogRecord fact) {
+    switch (fact) {
+      case CatalogRecord.BucketMade made -> {
+        count(Rows.Counter.BUCKET, made.bucket().id());
+        tables.put(Table.BUCKETS, Keys.bucket(made.bucket().name()), RowCodec.write(made.bucket()));
+      }
+      case CatalogRecord.BucketChanged(Bucket bucket) ->
+          tables.put(Table.BUCKETS, Keys.bucket(bucket.name()), RowCodec.write(bucket));
+      case CatalogRecord.BucketRemoved removed -> {
+        tables.remove(Table.BUCKETS, Keys.bucket(removed.bucket().name()));
+        usage.forget(removed.bucket().name());
+      }
+      case CatalogRecord.UsageCounted _ -> usage.extend();
+      case CatalogRecord.VersionAdded(long bucketId, ObjectVersion version) ->
+          usage.count(bucketId, version, true, () -> add(bucketId, version));
+      case CatalogRecord.VersionRemoved(long bucketId, ObjectVersion version) ->
+          usage.count(bucketId, version, false, () -> remove(bucketId, version));
+      case CatalogRecord.VersionMoved moved -> move(moved);
+      case CatalogRecord.MoveAnnounced _ -> {} // FeedRows writes it.
+      case CatalogRecord.VersionChanged changed ->
+          tables.put(
+              Table.VERSIONS,
+              versionKey(changed.bucketId(), changed.version()),
+              RowCodec.write(changed.version()));
+      case CatalogRecord.ChunksReplaced replaced -> replace(replaced);
+      case CatalogRecord.VolumeSet set -> {
+        if (set.volume().id().value() > rows.last(Rows.Counter.VOLUME)) {
+          count(Rows.Counter.VOLUME, set.volume().id().value());
+        }
+        tables.put(Table.VOLUMES, Keys.volume(set.volume().id()), RowCodec.write(set.volume()));
+      }
+      case CatalogRecord.GarbageForgotten forgotten ->
+          tables.remove(Table.GARBAGE, Keys.chunk(forgotten.chunk()));
+      case CatalogRecord.ChunksCondemned condemned -> condemn(condemned);
+      case CatalogRecord.ChunksOffered offered -> offered.chunks().forEach(this::offer);
+      case CatalogRecord.LeaseSet set -> LeaseRows.put(tables, set.lease());
+      case CatalogRecord.RegistrySet set -> RegistryRow.write(tables, set.registry());
+      case CatalogRecord.RecordsChanged changed -> {
+        usage.follow(changed.changes());
+        RecordRows.write(tables, changed.changes());
+        changed.changes().forEach(this::keepProducers);
+      }
+      case CatalogRecord.JobSet set -> {
+        JobIndex.set(tables, set.job());
+        tables.put(Table.JOBS, Keys.job(set.job().id()), RowCodec.write(set.job()));
+        set.job().reusedFrom().ifPresent(origin -> descend(origin, set.job().id().value()));
+      }
+      case CatalogRecord.JobForgotten forgotten -> forget(forgotten.job());
+      case CatalogRecord.SourcesRead read -> keepSources(read.id(), read.sources());
+      case CatalogRecord.JobRedacted(JobId id) -> {
+        dropParts(id);
+        HistoryRows.remove(tables, id);
+      }
+      case CatalogRecord.JobsIndexed _ -> indexJobs();
+      case CatalogRecord.PartsKept kept -> {
+        tables.put(Table.PARTS, Keys.job(kept.id()), ProvenanceCodec.write(kept.parts()));
+        tables.put(Table.KIN, Keys.kin(kept.parts().kin(), kept.id()), NO_BYTES);
+        rows.reusableJobs(kept.parts().kin()).stream()
+            .skip(CatalogCommand.PublishJob.KEPT_KIN)
+            .forEach(this::dropParts);
+      }
+      case CatalogRecord.ResultRecorded recorded ->
+          tables.put(
+              Table.RESULTS,
+              recorded.key().value().toArray(),
+              ProvenanceCodec.write(recorded.result()));
+      case CatalogRecord.InputHeld held -> {
+        tables.put(
+            Table.HELD, Keys.ofJob(held.id(), held.input()), RowCodec.writeHeld(held.chunks()));
+        held.chunks().forEach(this::addReference);
+      }
+      case CatalogRecord.TaskRecorded recorded -> record(recorded);
+      case CatalogRecord.HistoryChanged(JobId id, JobHistory change) ->
+          HistoryRows.put(tables, id, change);
+      case CatalogRecord.JobReleased released -> release(released);
+    }
+  }
+
+  private void count(Rows.Counter counter, long number) {
+    tables.put(Table.META, counter.key(), Keys.number(number));
+  }
+
+  private static byte[] versionKey(long bucketId, ObjectVersion version) {
+    return Keys.version(bucketId, version.key().utf8(), version.sequence());
+  }
+
+  private void add(long bucketId, ObjectVersion version) {
+    byte[] key = version.key().utf8();
+    count(Rows.Counter.SEQUENCE, version.sequence());
+    tables.put(
+        Table.VERSIONS, Keys.version(bucketId, key, version.sequence()), RowCodec.write(version));
+    tables.put(
+        Table.VERSION_IDS,
+        Keys.id(version.id()),
+        Rows.write(new Rows.Place(bucketId, Bytes.copyOf(key), version.sequence())));
+    Keys.alias(bucketId, version).ifPresent(row -> tables.put(Table.VERSION_IDS, row, NO_BYTES));
+    setCurrent(bucketId, key, version);
+    chunks(version).forEach(this::addReference);
+    RecordRows.feed(tables, version);
+    if (noteDescendants) {
+      producer(version).ifPresent(job -> descend(job, version.id().value()));
+    }
+  }
+
+  /// Moves a version. Its chunks get a temporary extra reference, so that their counts never drop
+  /// to zero.
+  private void move(CatalogRecord.VersionMoved moved) {
+    List<ChunkId> chunks = chunks(moved.before());
+    chunks.forEach(this::addReference);
+    replay(new CatalogRecord.VersionRemoved(moved.bucketId(), moved.before()));
+    replay(new CatalogRecord.VersionAdded(moved.toBucketId(), moved.after()));
+    chunks.forEach(this::removeReference);
+  }
+
+  private void replace(CatalogRecord.ChunksReplaced replaced) {
+    StoredVersion after = replaced.after();
+    tables.put(Table.VERSIONS, versionKey(replaced.bucketId(), after), RowCodec.write(after));
+    List<ChunkId> old = chunks(replaced.before());
+    List<ChunkId> now = chunks(after);
+    int[] changed =
+        IntStream.range(0, old.size()).filter(i -> !old.get(i).equals(now.get(i))).toArray();
+    IntStream.of(changed).mapToObj(now::get).forEach(this::addReference);
+    IntStream.of(changed).mapToObj(old::get).forEach(this::removeReference);
+  }
+
+  private static Optional<JobId> producer(ObjectVersion version) {
+    return version instanceof StoredVersion stored ? stored.stored().producer() : Optional.empty();
+  }
+
+  private void descend(JobId ancestor, Id128 descendant) {
+    tables.put(Table.DESCENDANTS, Keys.descendant(ancestor, descendant), NO_BYTES);
+    JobIndex.used(tables, ancestor);
+  }
+
+  private void undescend(JobId ancestor, Id128 descendant) {
+    tables.remove(Table.DESCENDANTS, Keys.descendant(ancestor, descendant));
+    JobIndex.maybeUnused(tables, ancestor);
+  }
+
+  private void dropParts(JobId id) {
+    rows.parts(id)
+        .ifPresent(parts -> {
+          tables.remove(Table.PARTS, Keys.job(id));
+          tables.remove(Table.KIN, Keys.kin(parts.kin(), id));
+        });
+  }
+
+  /// Indexes the next batch of jobs from before format 9, and records those of their sources that
+  /// still exist.
+  void indexJobs() {
+    for (Job job : JobIndex.extend(tables)) {
+      keepSources(
+          job.id(),
+          Stream.concat(
+                  job.spec().inputs().stream(),
+                  SourceRecords.furtherFiles(job.spec().program()).stream())
+              .flatMap(ref -> rows.stored(ref).stream())
+              .map(SourceRecords.Source::of)
+              .map(SourceRecords.Source::beforeFormat11)
+              .toList());
+    }
+  }
+
+  private void keepSources(JobId id, List<SourceRecords.Source> sources) {
+    RecordRows.write(tables, SourceRecords.ofJob(id, sources));
+    producers(sources).forEach(job -> descend(job, id.value()));
+  }
+
+  /// Sources that are added to a job later keep their producing jobs' records alive, just as the
+  /// original sources do.
+  private void keepProducers(RecordChange change) {
+    if (noteAddedSources
+        && change.kind().equals(SourceRecords.OF_JOB)
+        && change.value().isPresent()) {
+      Id128 reader = SourceRecords.jobOf(change.key()).value();
+      producers(SourceRecords.decode(change.value().get())).forEach(job -> descend(job, reader));
+    }
+  }
+
+  private static List<JobId> producers(List<SourceRecords.Source> sources) {
+    return sources.stream().flatMap(source -> source.producer().stream()).distinct().toList();
+  }
+
+  private void forgetSources(JobId id) {
+    for (StoredRecord record :
+        CatalogQuery.ListRecords.all(
+                list -> RecordRows.page(tables, list), SourceRecords.OF_JOB, id + "/")
+            .toList()) {
+      producers(SourceRecords.decode(record.value())).forEach(job -> undescend(job, id.value()));
+      RecordRows.write(tables, List.of(RecordChange.delete(record.kind(), record.key())));
+    }
+  }
+
+  private void forget(Job job) {
+    forgetSources(job.id());
+    JobIndex.forget(tables, job);
+    dropParts(job.id());
+    HistoryRows.remove(tables, job.id());
+    tables.remove(Table.JOBS, Keys.job(job.id()));
+    job.reusedFrom().ifPresent(origin -> undescend(origin, job.id().value()));
+    Optional<Sha256> key = job.provenance().flatMap(Provenance::result);
+    if (key.flatMap(rows::result).filter(row -> row.job().equals(job.id())).isPresent()) {
+      tables.remove(Table.RESULTS, key.orElseThrow().value().toArray());
+    }
+  }
+
+  private void setCurrent(long bucketId, byte[] key, ObjectVersion version) {
+    boolean shown = version instanceof StoredVersion;
+    byte[] objectKey = Keys.object(bucketId, key);
+    Table hidden = shown ? Table.DELETED : Table.OBJECTS;
+    tables.put(shown ? Table.OBJECTS : Table.DELETED, objectKey, RowCodec.writeListing(version));
+    if (tables.get(hidden, objectKey) != null) {
+      tables.remove(hidden, objectKey);
+    }
+  }
+
+  private void remove(long bucketId, ObjectVersion version) {
+    byte[] key = version.key().utf8();
+    boolean current =
+        rows.current(bucketId, key).map(ListingRow::sequence).orElse(0L) == version.sequence();
+    tables.remove(Table.VERSIONS, Keys.version(bucketId, key, version.sequence()));
+    tables.remove(Table.VERSION_IDS, Keys.id(version.id()));
+    Keys.alias(bucketId, version).ifPresent(row -> tables.remove(Table.VERSION_IDS, row));
+    if (current) {
+      makeNewestCurrent(bucketId, version.key());
+    }
+    chunks(version).forEach(this::removeReference);
+    producer(version).ifPresent(job -> undescend(job, version.id().value()));
+  }
+
+  private void makeNewestCurrent(long bucketId, ObjectKey key) {
+    byte[] utf8 = key.utf8();
+    byte[] prefix = Keys.versions(bucketId, utf8);
+    try (CatalogView.RowCursor versions = tables.range(Table.VERSIONS, prefix)) {
+      if (versions.valid()) {
+        // The row's bytes don't include the bucket's name, so any name will do for copying them.
+        setCurrent(bucketId, utf8, RowCodec.version(BucketName.CATALOG, key, versions.value()));
+      } else {
+        byte[] objectKey = Keys.object(bucketId, utf8);
+        tables.remove(Table.OBJECTS, objectKey);
+        tables.remove(Table.DELETED, objectKey);
+      }
+    }
+  }
+
+  private void record(CatalogRecord.TaskRecorded recorded) {
+    byte[] key = Keys.task(recorded.id(), recorded.result().id());
+    byte[] replaced = tables.get(Table.TASKS, key);
+    tables.put(Table.TASKS, key, RowCodec.write(recorded.result()));
+    // Add the new references first, so that the chunks of a resent result never drop to zero.
+    chunks(recorded.result().output()).forEach(this::addReference);
+    if (replaced != null) {
+      chunks(RowCodec.task(replaced).output()).forEach(this::removeReference);
+    }
+  }
+
+  private void release(CatalogRecord.JobReleased released) {
+    byte[] prefix = Keys.job(released.id());
+    List<byte[]> taskKeys = new ArrayList<>();
+    List<byte[]> heldKeys = new ArrayList<>();
+    List<ChunkId> chunks = new ArrayList<>();
+    try (CatalogView.RowCursor tasks = tables.range(Table.TASKS, prefix)) {
+      for (; tasks.valid(); tasks.next()) {
+        taskKeys.add(tasks.key());
+        chunks.addAll(chunks(RowCodec.task(tasks.value()).output()));
+      }
+    }
+    try (CatalogView.RowCursor held = tables.range(Table.HELD, prefix)) {
+      for (; held.valid(); held.next()) {
+        heldKeys.add(held.key());
+        chunks.addAll(RowCodec.held(held.value()));
+      }
+    }
+    taskKeys.forEach(key -> tables.remove(Table.TASKS, key));
+    heldKeys.forEach(key -> tables.remove(Table.HELD, key));
+    chunks.forEach(this::removeReference);
+  }
+
+  private void addReference(ChunkId chunk) {
+    tables.put(Table.CHUNKS, Keys.chunk(chunk), Keys.number(rows.count(chunk) + 1));
+  }
+
+  private void removeReference(ChunkId chunk) {
+    long count = rows.count(chunk);
+    Check.that(count > 0, "chunk %s is named and counted 0", chunk);
+    if (count > 1) {
+      tables.put(Table.CHUNKS, Keys.chunk(chunk), Keys.number(count - 1));
+    } else {
+      tables.remove(Table.CHUNKS, Keys.chunk(chunk));
+      tables.put(Table.GARBAGE, Keys.chunk(chunk), NO_BYTES);
+    }
+  }
+
+  private void condemn(CatalogRecord.ChunksCondemned condemned) {
+    long oldestMillis = Math.max(0, condemned.timeMillis() - CONDEMNED_MILLIS);
+    List<ChunkId> expired = rows.condemnedBefore(oldestMillis, Limits.PAGE_ENTRIES);
+    if (notePardons && !expired.isEmpty()) {
+      count(Rows.Counter.PARDON, rows.condemned(expired.getLast()).orElseThrow() + 1);
+    }
+    expired.forEach(this::dropCondemnedMark);
+    for (ChunkId chunk : condemned.chunks()) {
+      dropCondemnedMark(chunk);
+      tables.put(Table.CONDEMNED, Keys.condemned(chunk), Keys.number(condemned.timeMillis()));
+      tables.put(Table.CONDEMNED, Keys.condemnedAt(condemned.timeMillis(), chunk), NO_BYTES);
+    }
+  }
+
+  private void dropCondemnedMark(ChunkId chunk) {
+    Optional<Long> timeMillis = rows.condemned(chunk);
+    if (timeMillis.isPresent()) {
+      tables.remove(Table.CONDEMNED, Keys.condemned(chunk));
+      tables.remove(Table.CONDEMNED, Keys.condemnedAt(timeMillis.get(), chunk));
+    }
+  }
+
+  private void offer(ChunkId chunk) {
+    if (rows.count(chunk) == 0) {
+      tables.put(Table.GARBAGE, Keys.chunk(chunk), NO_BYTES);
+    }
+  }
+
+  /// Returns the chunk of each extent, in order. A chunk that appears twice counts as two
+  /// references.
+  static List<ChunkId> chunks(ObjectVersion version) {
+    return version instanceof StoredVersion stored
+        ? stored.stored().content().extents().stream().map(Extent::chunk).toList()
+        : List.of();
+  }
+
+  static List<ChunkId> chunks(Manifest manifest) {
+    return manifest.extents().stream().map(Extent::chunk).toList();
+  }
+}

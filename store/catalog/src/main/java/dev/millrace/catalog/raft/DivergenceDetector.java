@@ -1,0 +1,116 @@
+package dev.millrace.catalog.raft;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.MasterId;
+import dev.millrace.model.NodeId;
+import dev.millrace.wire.peer.MasterCalls;
+import dev.millrace.wire.peer.MasterCalls.Run;
+import dev.millrace.wire.peer.MasterCalls.VoterIdentity;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Detects masters whose logs contradict the entries that this master knows to be committed. Raft
+/// rules this out, unless a master was rolled back to an earlier state and then voted. Thread-safe.
+/// See `docs/design/membership-and-repair.md`.
+///
+/// Messages from such a master are ignored. The side that has a quorum carries on, and the other
+/// masters set their copies aside.
+final class DivergenceDetector {
+  private static final Logger LOG = LoggerFactory.getLogger(DivergenceDetector.class);
+
+  private final VoterIdentity voter;
+  private final CommitHistory history;
+  private final MasterPeers masterPeers;
+  private final Set<MasterId> diverged = ConcurrentHashMap.newKeySet();
+
+  DivergenceDetector(VoterIdentity voter, CommitHistory history, MasterPeers masterPeers) {
+    this.voter = voter;
+    this.history = history;
+    this.masterPeers = masterPeers;
+  }
+
+  CommitHistory history() {
+    return history;
+  }
+
+  List<MasterId> masters() {
+    return List.copyOf(diverged);
+  }
+
+  boolean has(MasterId master) {
+    return diverged.contains(master);
+  }
+
+  /// Records that a master's log contradicts the commit history.
+  void found(MasterId master) {
+    if (diverged.add(master)) {
+      LOG.error(
+          "event=master-diverged other={} reason=\"{}\"",
+          master,
+          "its log lacks entries that were committed: start all masters, and see 'millrace health'");
+    }
+  }
+
+  /// Compares the commit history with that of each master in `states` that belongs to the same Raft
+  /// group.
+  void compare(Collection<MasterCalls.State> states) {
+    states.stream()
+        .flatMap(state -> state.voter().stream())
+        .filter(other -> other.group().equals(voter.group()))
+        .forEach(other -> compare(other.master()));
+  }
+
+  /// Compares the commit history with another master's, and records any contradiction.
+  ///
+  /// @return the last term in the other master's history, or empty if it doesn't respond. A master
+  ///   on an older release keeps no history, and gives `Long.MAX_VALUE`
+  Optional<Long> compare(MasterId other) {
+    if (history.runs().isEmpty()) {
+      return Optional.of(0L);
+    }
+    try {
+      List<Run> theirs =
+          masterPeers.ask(
+              other.node(),
+              MasterCalls.COMMITTED,
+              new VoterIdentity(voter.lineage(), voter.group(), other));
+      if (theirs.stream().anyMatch(history::contradicts)) {
+        found(other);
+      }
+      return Optional.of(theirs.isEmpty() ? 0 : theirs.getLast().term());
+    } catch (MillraceException e) {
+      // An older release responds to an unknown call with UNAVAILABLE.
+      return e.code() == ErrorCode.UNAVAILABLE
+          ? voterOf(other.node()).map(_ -> Long.MAX_VALUE)
+          : Optional.empty();
+    }
+  }
+
+  /// Forgets the diverged masters that have been removed or have set their copies aside.
+  ///
+  /// @return the remaining diverged masters that respond
+  List<NodeId> remaining() {
+    diverged.removeIf(master -> !masterPeers.hasRole(master.node()));
+    return masters().stream()
+        .filter(master -> {
+          Optional<VoterIdentity> now = voterOf(master.node());
+          if (now.filter(its -> its.group().equals(voter.group()) && !its.master().equals(master))
+              .isPresent()) {
+            diverged.remove(master);
+          }
+          return now.isPresent() && has(master);
+        })
+        .map(MasterId::node)
+        .toList();
+  }
+
+  private Optional<VoterIdentity> voterOf(NodeId node) {
+    return masterPeers.state(node).join().flatMap(MasterCalls.State::voter);
+  }
+}

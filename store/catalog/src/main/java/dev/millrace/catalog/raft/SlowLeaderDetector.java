@@ -1,0 +1,63 @@
+package dev.millrace.catalog.raft;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.MasterId;
+import dev.millrace.net.WriteLatency;
+import dev.millrace.wire.peer.MasterCalls;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes a leader step down if its disk or network link is holding the cluster back. Otherwise it
+/// would stay the leader: Ratis commits nothing that the leader's own log lacks, but its heartbeats
+/// don't need the disk, so no election would start. The steps must run on their own thread, which
+/// never waits for the log. See decision 192.
+record SlowLeaderDetector(
+    VoterMembership membership, MasterPeers masterPeers, Supplier<WriteLatency> latency) {
+  /// A quorum of the other masters must be this many times as fast, so that a load that slows all
+  /// masters doesn't change the leader.
+  private static final int FACTOR = 4;
+
+  private static final Logger LOG = LoggerFactory.getLogger(SlowLeaderDetector.class);
+
+  void step() {
+    WriteLatency own = latency.get();
+    if (own.lasting()) {
+      membership
+          .replica()
+          .filter(Replica::isElected)
+          .ifPresent(replica -> giveWay(replica, own.delay()));
+    }
+  }
+
+  private void giveWay(Replica replica, Duration delay) {
+    Set<MasterId> quick =
+        masterPeers.states(masterPeers.others()).values().stream()
+            .filter(it -> it.hasRoom() && it.delay().multipliedBy(FACTOR).compareTo(delay) < 0)
+            .flatMap(it -> it.voter().stream())
+            .map(MasterCalls.VoterIdentity::master)
+            .collect(Collectors.toSet());
+    Optional<Replica.Follower> successor =
+        replica.followers().stream()
+            .filter(it -> quick.contains(it.id()))
+            .max(Comparator.comparingLong(Replica.Follower::matchIndex));
+    if (successor.isEmpty() || !replica.voterSet().isMajority(quick)) {
+      return;
+    }
+    LOG.warn("event=master-steps-down term={} delay-ms={}", replica.term(), delay.toMillis());
+    try {
+      MasterPeers.await("the hand-over", replica.handOver(successor.get().id()), replica.timeout());
+    } catch (MillraceException _) {
+      // Ratis refuses a handover before the term's first commit. Simply stepping down is only the
+      // fallback, because this master would be the first to stand again.
+      if (replica.isElected()) {
+        MasterPeers.await("stepping down", replica.stepDown(), replica.timeout());
+      }
+    }
+  }
+}

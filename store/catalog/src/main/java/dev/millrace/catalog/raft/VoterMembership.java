@@ -1,0 +1,351 @@
+package dev.millrace.catalog.raft;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.catalog.CatalogConfig;
+import dev.millrace.catalog.Lineage;
+import dev.millrace.model.Master;
+import dev.millrace.model.NodeId;
+import dev.millrace.wire.peer.MasterCalls;
+import dev.millrace.wire.peer.MasterCalls.State;
+import dev.millrace.wire.peer.MasterCalls.VoterIdentity;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps this master among the voters. It opens the local replica of the catalog, reopens it after
+/// a failure, replaces it if it is unfit for use, and asks the leader to make it a voter until it
+/// is one. See decision 26.
+///
+/// ```
+/// CLOSED ──opened──► OPEN ──claim granted──► SEATED ──failure──► CLOSED
+///    ▲
+///    └── new incarnation granted ◄── empty, damaged, copied, moved, removed, diverged,
+///                                     of an older lineage
+/// ```
+///
+/// [#open], [#step] and [#close] must not be called concurrently. The other methods are
+/// thread-safe.
+final class VoterMembership implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(VoterMembership.class);
+  private static final String DIVERGED = "it has committed changes that another master lacks";
+
+  private static final Duration LONGEST_BACK_OFF = Duration.ofSeconds(4);
+
+  /// A replica that has run for this long is reopened without a backoff.
+  private static final Duration STABLE_AFTER = Duration.ofSeconds(30);
+
+  private final CatalogConfig config;
+  private final ReplicationSettings replication;
+  private final MasterPeers masterPeers;
+  private final MasterFolder folder;
+  private final DivergedCopies divergedCopies;
+  private final Runnable onRoleChange;
+  private final Clock clock = Clock.system();
+
+  private volatile @Nullable Replica replica;
+
+  /// The reason why the replica must be replaced by a new incarnation, or null if there is none.
+  private volatile @Nullable String unfit;
+
+  /// Tracks whether the replica in the folder has diverged. Null until the replica is first opened.
+  private volatile @Nullable DivergenceDetector divergence;
+
+  private volatile String whyClosed = "";
+  private volatile String notice = "";
+  private long comparedTerm;
+  private long lineageHeard;
+  private long lastTryNanos = clock.nanoTime();
+  private long backOffNanos;
+
+  VoterMembership(
+      CatalogConfig config,
+      ReplicationSettings replication,
+      MasterPeers masterPeers,
+      Runnable onRoleChange) {
+    this.config = config;
+    this.replication = replication;
+    this.masterPeers = masterPeers;
+    this.folder = new MasterFolder(config);
+    this.divergedCopies = new DivergedCopies(config);
+    this.onRoleChange = onRoleChange;
+  }
+
+  DivergedCopies divergedCopies() {
+    return divergedCopies;
+  }
+
+  Optional<Replica> replica() {
+    return Optional.ofNullable(replica);
+  }
+
+  State state() {
+    Replica open = replica;
+    Duration delay = replication.latency().get().delay();
+    return open == null
+        ? new State(Optional.empty(), 0, false, whyClosed, divergedCopies.problems(), delay)
+        : new State(
+            Optional.of(open.voter()),
+            open.term(),
+            open.catalog().hasRoom(),
+            isDiverged() ? DIVERGED : Objects.requireNonNullElse(unfit, notice),
+            divergedCopies.problems(),
+            delay);
+  }
+
+  /// Whether the replica has neither been retired nor found to have diverged.
+  boolean isFit() {
+    return unfit == null && !isDiverged();
+  }
+
+  private boolean isDiverged() {
+    DivergenceDetector known = divergence;
+    return known != null && !known.masters().isEmpty();
+  }
+
+  /// Requests that this replica be replaced as soon as the other masters form a quorum without it.
+  void retire(String reason) {
+    unfit = reason;
+  }
+
+  /// Verifies the tables, and retires the copy if they are damaged.
+  void verify(Replica open) {
+    try {
+      open.catalog().verify();
+    } catch (MillraceException e) {
+      if (e.code() == ErrorCode.CORRUPT_CATALOG) {
+        retire(String.valueOf(e.getMessage()));
+      }
+      throw e;
+    }
+  }
+
+  /// Records a message for the operator, which is reported until the process exits.
+  void report(String what) {
+    notice = what;
+  }
+
+  /// Tries to open the replica.
+  ///
+  /// @throws MillraceException only for failures that neither waiting nor the other masters can
+  ///   repair
+  void open() {
+    lastTryNanos = clock.nanoTime();
+    try {
+      divergedCopies.rescan();
+      Collection<State> others = masterPeers.states(masterPeers.others()).values();
+      others.forEach(other ->
+          other.voter().ifPresent(voter -> lineageHeard = Math.max(lineageHeard, voter.lineage())));
+      FolderIdentity identity = folder.check(lineage());
+      DivergenceDetector known = watch(identity);
+      known.compare(others);
+      if (yieldToDiverged(known)) {
+        identity = folder.check(lineage());
+      }
+      long doubtfulTerm = folder.votes(identity).suspiciousTerm().orElse(0);
+      long highestTerm = others.stream().mapToLong(State::term).max().orElse(doubtfulTerm);
+      // If no new incarnation is granted, keep the term. A term that is too high only costs an
+      // election.
+      if (doubtfulTerm > highestTerm + 1
+          && reincarnate(
+              "its vote file names term " + doubtfulTerm + ", the others know " + highestTerm)) {
+        identity = folder.check(lineage());
+      }
+      folder.reconcile(identity);
+      replica =
+          new Replica(
+              config,
+              replication,
+              identity.voter(),
+              folder.votes(identity),
+              watch(identity),
+              onRoleChange);
+      LOG.info("event=master-up master={} lineage={}", identity.voter().master(), identity.life());
+      onRoleChange.run();
+    } catch (MillraceException e) {
+      down(e);
+      if (e.code().kind() == ErrorCode.Kind.USER || masterPeers.others().isEmpty()) {
+        throw e;
+      }
+    }
+  }
+
+  /// Returns the divergence tracker, which is kept when the replica is reopened.
+  private DivergenceDetector watch(FolderIdentity identity) {
+    DivergenceDetector known = divergence;
+    if (known == null) {
+      known = new DivergenceDetector(identity.voter(), folder.history(), masterPeers);
+      divergence = known;
+    }
+    return known;
+  }
+
+  /// Sets this replica aside if a master that contradicts it leads a quorum without this master.
+  private boolean yieldToDiverged(DivergenceDetector known) {
+    for (NodeId other : known.remaining()) {
+      if (reincarnate(
+          DIVERGED,
+          () ->
+              masterPeers.ask(
+                  other, MasterCalls.NEW_INCARNATION, replication.addresses().raft()))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Compares commit histories with the leader once per term. Two leaders may have had the same
+  /// term, in which case one's entries wouldn't necessarily displace the other's.
+  private void compareWithLeader(Replica open, DivergenceDetector known) {
+    long term = open.term();
+    if (term > comparedTerm
+        && open.leaderId()
+            .filter(leader -> !leader.equals(open.self().id()))
+            .flatMap(known::compare)
+            .filter(last -> last >= term)
+            .isPresent()) {
+      comparedTerm = term;
+    }
+  }
+
+  private long lineage() {
+    return Math.max(lineageHeard, masterPeers.map().lineage());
+  }
+
+  void step() {
+    replica().flatMap(Replica::failure).ifPresent(this::down);
+    if (replica().filter(open -> open.voter().lineage() < lineage()).isPresent()) {
+      down(MasterPeers.unavailable("the cluster has begun lineage " + lineage()));
+    }
+    if (!divergedCopies.isEmpty()) {
+      divergedCopies.rescan();
+    }
+    boolean wanted = masterPeers.hasRole(config.self());
+    DivergenceDetector known = divergence;
+    if (wanted && known != null) {
+      replica().ifPresent(open -> compareWithLeader(open, known));
+      yieldToDiverged(known);
+    }
+    String reason = unfit;
+    boolean due = clock.nanoTime() - lastTryNanos >= backOffNanos;
+    if (wanted && due && reason != null && !masterPeers.others().isEmpty()) {
+      reincarnate(reason);
+    }
+    if (wanted && due && replica == null) {
+      open();
+    }
+    Replica open = replica;
+    if (open != null) {
+      open.keepFiles();
+      if (wanted && unfit == null) {
+        claim(open);
+      }
+    }
+  }
+
+  private void down(MillraceException why) {
+    String reason = String.valueOf(why.getMessage());
+    if (!reason.equals(whyClosed) && Files.exists(FolderIdentity.file(config.folder()))) {
+      LOG.warn("event=master-down reason=\"{}\"", reason);
+    }
+    whyClosed = reason;
+    if (why.code().kind() == ErrorCode.Kind.CORRUPT) {
+      retire(reason);
+    }
+    boolean wasSteady = clock.nanoTime() - lastTryNanos > STABLE_AFTER.toNanos();
+    backOffNanos =
+        wasSteady
+            ? 0
+            : Math.clamp(2 * backOffNanos, Ticker.PAUSE.toNanos(), LONGEST_BACK_OFF.toNanos());
+    close();
+  }
+
+  /// Starts over with an empty folder and a new incarnation, if the leader grants one.
+  private boolean reincarnate(String reason) {
+    return reincarnate(
+        reason,
+        () -> masterPeers.askLeader(MasterCalls.NEW_INCARNATION, replication.addresses().raft()));
+  }
+
+  private boolean reincarnate(String reason, Supplier<VoterIdentity> request) {
+    VoterIdentity voter;
+    try {
+      voter = request.get();
+    } catch (MillraceException e) {
+      LOG.info("event=master-awaits-incarnation reason=\"{}\"", e.getMessage());
+      return false;
+    }
+    if (voter.lineage()
+        < Math.max(
+            lineage(), CatalogFolder.lineage(config.folder()).map(Lineage::life).orElse(0L))) {
+      return false;
+    }
+    close();
+    folder.beginAs(masterPeers.map().cluster(), voter, lacksCommitted(voter));
+    divergence = null;
+    comparedTerm = 0;
+    unfit = null;
+    divergedCopies.rescan();
+    LOG.info("event=master-new-incarnation master={} reason=\"{}\"", voter.master(), reason);
+    return true;
+  }
+
+  /// Whether the group that granted the new incarnation lacks entries that this replica knows to be
+  /// committed. This can be so even if the replica is being replaced for another reason.
+  private boolean lacksCommitted(VoterIdentity granted) {
+    if (divergence == null && CatalogFolder.lineage(config.folder()).isPresent()) {
+      FolderIdentity identity = MasterFolder.identity(config.folder());
+      if (identity.inCluster() && identity.group().equals(granted.group())) {
+        watch(identity);
+      }
+    }
+    DivergenceDetector known = divergence;
+    if (known != null) {
+      known.compare(masterPeers.states(masterPeers.others()).values());
+    }
+    return isDiverged();
+  }
+
+  private void claim(Replica open) {
+    VoterSet voters = open.voterSet();
+    Optional<Master> recorded =
+        voters.of(config.self()).filter(voter -> voter.id().equals(open.self().id()));
+    if (recorded.isPresent() && voters.current().size() == 1) {
+      return;
+    }
+    if (recorded.isPresent() && !recorded.get().raft().equals(open.self().raft())) {
+      retire("its address was " + recorded.get().raft() + " and is " + open.self().raft());
+    } else if (recorded.isEmpty() || open.leader().isEmpty()) {
+      MasterCalls.VoterRequest request =
+          new MasterCalls.VoterRequest(open.voter(), open.self().raft(), recorded.isPresent());
+      // Try each master once. Searching for the leader would keep this thread from its other work.
+      for (NodeId other : masterPeers.others()) {
+        try {
+          if (!masterPeers.ask(other, MasterCalls.BECOME_VOTER, request)) {
+            retire("it was removed as a voter");
+          }
+          return;
+        } catch (MillraceException e) {
+          LOG.debug("event=master-awaits-seat asked={} reason=\"{}\"", other, e.getMessage());
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    Replica open = replica;
+    if (open != null) {
+      replica = null;
+      open.close();
+      onRoleChange.run();
+    }
+  }
+}

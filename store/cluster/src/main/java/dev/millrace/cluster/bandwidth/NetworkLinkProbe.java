@@ -1,0 +1,268 @@
+package dev.millrace.cluster.bandwidth;
+
+import static dev.millrace.cluster.bandwidth.ProbeTransfers.MEASURED;
+import static dev.millrace.cluster.bandwidth.ProbeTransfers.PIECE_BYTES;
+import static dev.millrace.cluster.bandwidth.ProbeTransfers.rate;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cluster.bandwidth.ProbeTransfers.Direction;
+import dev.millrace.cluster.bandwidth.ProbeTransfers.Result;
+import dev.millrace.cluster.bandwidth.ProbeTransfers.Timing;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.Registration;
+import dev.millrace.net.WriteLatency;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.net.peer.Procedures;
+import dev.millrace.wire.member.LocalProblems;
+import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.peer.Procedure;
+import dev.millrace.wire.peer.Service;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Detects whether this node's own network link is slow. It measures only when chunk requests take
+/// long although there is little traffic. It then downloads from two other machines at once, and
+/// uploads to them.
+///
+/// A saturated link is not slow, so all traffic on the link counts. An overloaded machine is not
+/// slow either: it also delays empty calls, and such a measurement is ignored.
+///
+/// Either end can slow a transfer down, so the node asks its peers to measure their side before it
+/// reports itself. For example, if A and B can each upload only 1 Mbit/s, C downloads at 2 Mbit/s.
+/// A and B turn out to be even slower, so C reports nothing. A uploads at 1 Mbit/s while B
+/// downloads quickly from C, so A reports its own link.
+///
+/// One thread calls [#step]; the rest is thread-safe. See decision 193.
+public final class NetworkLinkProbe {
+  /// A link slower than this (20 Mbit/s) is reported.
+  private static final long SLOW_BYTES_PER_SECOND = 2_500_000;
+
+  /// Asks a peer for the bytes per second that it achieves in one direction.
+  static final Procedure<Direction, Long> CROSS_CHECK =
+      new Procedure<>(
+          Service.LINES,
+          "cross-check",
+          new Codec<>(
+              it -> it.name().getBytes(UTF_8), it -> Direction.valueOf(new String(it, UTF_8))),
+          Codec.LONG);
+
+  private static final long NOT_SLOW = Long.MAX_VALUE;
+
+  private static final int SOURCES = 2;
+
+  private static final int BUSY_STEPS = 3;
+
+  /// Ratios between two measured rates.
+  private static final double SLIGHTLY_FASTER = 1.1;
+
+  private static final double CLEARLY_FASTER = 1.5;
+  private static final double MUCH_FASTER = 3;
+
+  private static final Duration CROSS_CHECK_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration REST = Duration.ofSeconds(15);
+  private static final Duration REST_OF_USABLE_LINE = Duration.ofMinutes(1);
+  private static final Logger LOG = LoggerFactory.getLogger(NetworkLinkProbe.class);
+
+  private final ClusterView view;
+  private final ProbeTransfers transfers;
+  private final Peers peers;
+  private final IntSupplier requests;
+  private final Supplier<MachineTraffic> traffic;
+  private final Clock clock;
+  private volatile OptionalLong slowLine = OptionalLong.empty();
+  private volatile boolean slowInCrossCheck;
+  private MachineTraffic trafficBefore = new MachineTraffic(0, 0);
+  private long busySinceNanos;
+  private long restEndNanos;
+  private int busySteps;
+
+  /// @param requests supplies the number of chunk requests that this node is serving
+  public NetworkLinkProbe(
+      ClusterView view,
+      Peers peers,
+      IntSupplier requests,
+      Supplier<MachineTraffic> traffic,
+      Clock clock) {
+    this.view = view;
+    this.peers = peers;
+    this.requests = requests;
+    this.traffic = traffic;
+    this.clock = clock.paced();
+    this.transfers = new ProbeTransfers(peers, traffic, this.clock);
+    this.restEndNanos = this.clock.nanoTime();
+  }
+
+  /// Lets peers ask this node to measure its side.
+  public Registration serve(Procedures procedures) {
+    return procedures.serve(CROSS_CHECK, this::crossCheck);
+  }
+
+  /// Returns the link's bandwidth in bytes per second if it is slow, and otherwise empty.
+  public OptionalLong slowLine() {
+    return slowLine;
+  }
+
+  /// Expresses an extremely slow ("crawling") link in the same terms as a slow disk, for deciding
+  /// whether a leader should step down.
+  public WriteLatency latency() {
+    return isVerySlow() ? new WriteLatency(MEASURED, true) : WriteLatency.NONE;
+  }
+
+  private boolean isVerySlow() {
+    return slowLine.orElse(Long.MAX_VALUE) < LocalProblems.CRAWL_BYTES_PER_SECOND;
+  }
+
+  /// Measures the link if it is known or suspected to be slow, and wasn't measured recently.
+  public void step() {
+    if (clock.nanoTime() - restEndNanos < 0
+        || !(slowLine.isPresent() || slowInCrossCheck || isSuspect())) {
+      return;
+    }
+    long rate = slowerDirection();
+    slowInCrossCheck = false;
+    boolean crawled = isVerySlow();
+    slowLine = rate < SLOW_BYTES_PER_SECOND ? OptionalLong.of(rate) : OptionalLong.empty();
+    if (isVerySlow() != crawled) {
+      LOG.info("event=line-measured crawls={}", isVerySlow());
+    }
+    restEndNanos =
+        clock.nanoTime()
+            + (slowLine.isPresent() && !isVerySlow() ? REST_OF_USABLE_LINE : REST).toNanos();
+  }
+
+  private boolean isSuspect() {
+    busySteps = requests.getAsInt() > 0 ? busySteps % BUSY_STEPS + 1 : 0;
+    if (busySteps == 1) {
+      trafficBefore = traffic.get();
+      busySinceNanos = clock.nanoTime();
+    }
+    return busySteps == BUSY_STEPS
+        && rate(traffic.get().since(trafficBefore), clock.nanoTime() - busySinceNanos)
+            < SLOW_BYTES_PER_SECOND;
+  }
+
+  private long slowerDirection() {
+    List<NodeId> nodes = otherMachines().limit(SOURCES).toList();
+    if (nodes.stream().allMatch(this::isCrawling)) {
+      return NOT_SLOW;
+    }
+    long download = ownRate(nodes, Direction.DOWNLOAD);
+    // With only two machines, this node's upload is the download that its peer measures.
+    return download < LocalProblems.CRAWL_BYTES_PER_SECOND || nodes.size() < SOURCES
+        ? download
+        : Math.min(download, ownRate(nodes, Direction.UPLOAD));
+  }
+
+  /// Returns the better of two measurements in bytes per second, if this node's link limits them.
+  private long ownRate(List<NodeId> nodes, Direction direction) {
+    Result result = transfers.measure(nodes, direction);
+    long rate = networkRate(result);
+    if (rate < SLOW_BYTES_PER_SECOND && !isVerySlow()) {
+      rate = Math.max(rate, networkRate(transfers.measure(nodes, direction)));
+    }
+    boolean peersRespond = result.timings().stream().allMatch(Timing::responsive);
+    return rate < SLOW_BYTES_PER_SECOND && peersRespond && limitedByPeers(nodes, direction, rate)
+        ? NOT_SLOW
+        : rate;
+  }
+
+  /// Returns the measured rate in bytes per second if the network was the bottleneck. Otherwise,
+  /// the link is assumed to be no slower than before.
+  private long networkRate(Result result) {
+    long rate = result.bytesPerSecond();
+    List<Timing> all = result.timings().stream().filter(it -> !isCrawling(it.peer())).toList();
+    // Require two peers and some traffic. A single silent peer may be hung, and a link that carries
+    // nothing is down rather than slow.
+    boolean congested = all.size() == SOURCES && result.carriedBytes() >= PIECE_BYTES;
+    boolean blamed =
+        !all.isEmpty()
+            && all.stream().allMatch(it -> it.contrasts() || (congested && it.starved()));
+    boolean overloaded = !clock.stretch(MEASURED).equals(MEASURED);
+    if (blamed && (rate < LocalProblems.CRAWL_BYTES_PER_SECOND || !overloaded)) {
+      return rate;
+    }
+    boolean stillCrawls =
+        isVerySlow() && !all.isEmpty() && rate < LocalProblems.CRAWL_BYTES_PER_SECOND;
+    return stillCrawls ? slowLine.orElseThrow() : NOT_SLOW;
+  }
+
+  private boolean limitedByPeers(List<NodeId> nodes, Direction direction, long rate) {
+    long best = 0;
+    for (NodeId node : nodes) {
+      try {
+        best =
+            Math.max(
+                best,
+                peers.call(
+                    node, CROSS_CHECK, direction.opposite(), clock.stretch(CROSS_CHECK_TIMEOUT)));
+      } catch (MillraceException _) {
+        return false; // Our link may be too slow for the call, or the peer runs release 0.5.
+      }
+      if (best > rate * CLEARLY_FASTER) {
+        return false;
+      }
+    }
+    // In a tie, all links may be equally slow, unless this one is fast in the other direction.
+    return rate > best * SLIGHTLY_FASTER
+        || transfers.measure(nodes, direction.opposite()).bytesPerSecond() > rate * MUCH_FASTER;
+  }
+
+  /// Measures this node's link on behalf of a peer. It tries a third machine first, which is quick
+  /// if the link is fine.
+  long crossCheck(NodeId caller, Direction direction) {
+    Optional<NodeId> third =
+        otherMachines().filter(it -> !host(it).equals(host(caller))).findFirst();
+    if (third.isEmpty()) {
+      return NOT_SLOW;
+    }
+    Result alone = transfers.measure(List.of(third.get()), direction);
+    if (alone.bytesPerSecond() >= SLOW_BYTES_PER_SECOND || alone.timings().getFirst().refused()) {
+      return NOT_SLOW;
+    }
+    long rate =
+        Math.max(
+            alone.bytesPerSecond(),
+            transfers.measure(List.of(third.get(), caller), direction).bytesPerSecond());
+    slowInCrossCheck = rate < SLOW_BYTES_PER_SECOND;
+    return rate;
+  }
+
+  /// Returns one live node on each other machine. Nodes that are extremely slow or seem unreachable
+  /// come last. They are still included, because a congested link makes all peers seem unreachable.
+  private Stream<NodeId> otherMachines() {
+    Set<NodeId> unreachable = view.unreachable();
+    Set<NodeId> crawling = view.partitions().crawling();
+    Set<Optional<String>> hosts = new HashSet<>(Set.of(host(view.self())));
+    return view.map().members().stream()
+        .filter(it -> it.liveness() == Liveness.OPEN)
+        .map(Member::id)
+        .sorted(
+            Comparator.<NodeId, Boolean>comparing(crawling::contains)
+                .thenComparing(unreachable::contains))
+        .filter(it -> hosts.add(host(it)));
+  }
+
+  private Optional<String> host(NodeId node) {
+    return view.map().member(node).map(it -> it.addresses().host());
+  }
+
+  private boolean isCrawling(NodeId node) {
+    return view.partitions().crawling().contains(node);
+  }
+}

@@ -1,0 +1,239 @@
+package dev.millrace.cluster.member;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Addresses;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.model.cluster.Standing;
+import dev.millrace.net.trust.Identity;
+import dev.millrace.wire.member.Hello;
+import dev.millrace.wire.member.NodeStart;
+import dev.millrace.wire.member.Registry;
+import dev.millrace.wire.member.Registry.Row;
+import dev.millrace.wire.member.SignedMap;
+import dev.millrace.wire.message.Call;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/// Decides whether to admit a node, given its HELLO message. It has no side effects: a refusal is
+/// thrown as an exception.
+///
+/// @param from the node's identity, whose key has been verified
+/// @param running the [#conflictingMembers] that have just responded to a probe
+/// @param nowMillis the leader's time when the HELLO arrived
+/// @param format the feature format in force
+record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMillis, int format) {
+
+  private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|::1|(0:){7}1");
+
+  /// Returns the members that must not be running when this process starts: the same node, and any
+  /// node that uses one of its ports. The address of a stopped node may be reused.
+  static List<Member> conflictingMembers(List<Member> members, Identity from, Hello hello) {
+    return isStarting(hello)
+        ? members.stream()
+            .filter(member ->
+                member.curveKey().equals(from.curveKey())
+                    || sharesPort(member.addresses(), hello.addresses()))
+            .toList()
+        : List.of();
+  }
+
+  private static boolean isStarting(Hello hello) {
+    return !(hello.claim() instanceof Hello.Rejoin member && member.start().granted());
+  }
+
+  private static boolean sharesPort(Addresses one, Addresses other) {
+    return !Collections.disjoint(
+        List.of(one.control(), one.data()), List.of(other.control(), other.data()));
+  }
+
+  /// Returns the registry with the node admitted, or throws the reason for refusing it.
+  Registry decide(Registry registry) {
+    if (hello.lowestVersion() > Call.VERSION || hello.highestVersion() < Call.VERSION) {
+      throw refusal(
+          ErrorCode.UNSUPPORTED,
+          "it supports protocol versions %d to %d, but the cluster uses version %d: upgrade whichever is older"
+              .formatted(hello.lowestVersion(), hello.highestVersion(), Call.VERSION));
+    }
+    if (hello.claim() instanceof Hello.Rejoin member && member.lineage() > registry.lineage()) {
+      throw new MillraceException(
+          ErrorCode.NOT_LEADER, "master: the cluster was recovered without it: ask another one");
+    }
+    if (registry.removedKeys().contains(from.curveKey())) {
+      throw refusal(
+          ErrorCode.ACCESS_DENIED,
+          "it was removed from the cluster: join with a new token and an empty home");
+    }
+    Optional<Row> own =
+        registry.row(from.node()).filter(row -> row.member().curveKey().equals(from.curveKey()));
+    return switch (hello.claim()) {
+      // A node that is already registered has missed its WELCOME, so don't use up the token again.
+      case Hello.Join join -> own.isPresent() ? registry : join(registry, join);
+      case Hello.Rejoin member ->
+          grant(
+              registry,
+              own.orElseThrow(() ->
+                  refusal(
+                      ErrorCode.UNAUTHENTICATED,
+                      "not a member of this cluster: join with a token and an empty home")),
+              member.start());
+    };
+  }
+
+  private Registry join(Registry registry, Hello.Join join) {
+    Registry.StoredToken token = TokenRules.check(registry, join, nowMillis);
+    checkClock();
+    if (registry.members().stream()
+        .anyMatch(
+            other -> other.id().equals(from.node()) || other.curveKey().equals(from.curveKey()))) {
+      throw refusal(
+          ErrorCode.HOME_IN_USE, "another member has its id or its key: join with an empty home");
+    }
+    Set<Role> roles = join.roles().isEmpty() ? token.info().roles() : join.roles();
+    Member member =
+        new Member(
+            from.node(),
+            from.curveKey(),
+            roles,
+            hello.labels(),
+            hello.addresses(),
+            0,
+            Standing.SERVING,
+            Liveness.JOINING,
+            hello.tlsKey());
+    return enter(TokenRules.use(registry, token), new Row(member, Bytes.EMPTY, nowMillis));
+  }
+
+  private Registry grant(Registry registry, Row row, NodeStart start) {
+    Member known = row.member();
+    String other =
+        known.addresses().control()
+            + " at "
+            + Instant.ofEpochMilli(row.startedMillis()).truncatedTo(ChronoUnit.SECONDS);
+    if (running.contains(known.id())) {
+      throw refusal(
+          ErrorCode.HOME_IN_USE,
+          "this home is a copy, and the node is running (started on %s): join with a token and an empty home"
+              .formatted(other));
+    }
+    boolean again = start.nonce().equals(row.nonce());
+    int generation;
+    if (again) {
+      generation = known.generation();
+    } else if (row.nonce().length() == 0 && !start.granted()) {
+      generation = Math.max(start.generation(), known.generation() + 1);
+    } else if (start.generation() > known.generation()
+        || (row.nonce().length() == 0 && start.generation() == known.generation())) {
+      generation = start.generation();
+    } else {
+      throw refusal(
+          ErrorCode.HOME_IN_USE,
+          "this home is an older copy (the node was last started on %s): start the newest home, or run 'millrace remove %s --lost' and join with an empty one"
+              .formatted(other, known.id().brief()));
+    }
+    Map<String, String> labels = new HashMap<>(known.labels());
+    labels.putAll(hello.labels());
+    Member member =
+        new Member(
+            known.id(),
+            known.curveKey(),
+            known.roles(),
+            labels,
+            hello.addresses(),
+            generation,
+            known.standing(),
+            known.liveness(),
+            known.tlsKey());
+    return enter(registry, new Row(member, start.nonce(), again ? row.startedMillis() : nowMillis));
+  }
+
+  private Registry enter(Registry registry, Row row) {
+    checkFormat();
+    Registry next = registry.with(row);
+    if (isStarting(hello)) {
+      checkAddress(next.members());
+    }
+    if (!next.equals(registry)) {
+      checkSize(row.member(), next.members());
+    }
+    return next;
+  }
+
+  private void checkFormat() {
+    if (hello.format() < format) {
+      throw refusal(
+          ErrorCode.UNSUPPORTED,
+          "it supports formats up to %d, but the cluster uses format %d: run the same Millrace version as the other nodes"
+              .formatted(hello.format(), format));
+    }
+  }
+
+  /// Checks the clock of a new node, while an operator is present to fix it. Existing members
+  /// aren't checked, because a wrong clock is outvoted.
+  private void checkClock() {
+    Duration ahead = Duration.ofMillis(hello.clockMillis()).minusMillis(nowMillis);
+    if (ahead.abs().compareTo(Clock.TOLERANCE) > 0) {
+      throw refusal(
+          ErrorCode.CONFIGURATION,
+          "its clock differs from the leading master's by %s s: synchronise the clocks on both machines, preferably with NTP"
+              .formatted(ahead.abs().toSeconds()));
+    }
+  }
+
+  private void checkAddress(List<Member> members) {
+    for (Member other : members) {
+      if (running.contains(other.id())) {
+        throw refusal(
+            ErrorCode.CONFIGURATION,
+            "node %s is running at its address %s: choose another address with --listen, or other ports"
+                .formatted(other.id().brief(), other.addresses().control()));
+      }
+    }
+    if (isLoopback(hello.addresses())
+        && members.stream()
+            .noneMatch(other -> other.has(Role.MASTER) && isLoopback(other.addresses()))) {
+      throw refusal(
+          ErrorCode.CONFIGURATION,
+          "other machines can't reach it at %s: specify its network address with --listen"
+              .formatted(hello.addresses().host()));
+    }
+  }
+
+  private static boolean isLoopback(Addresses addresses) {
+    return LOOPBACK.matcher(addresses.host()).matches();
+  }
+
+  private void checkSize(Member member, List<Member> all) {
+    if (SignedMap.entry(member).length() > SignedMap.ENTRY_BYTES) {
+      throw refusal(
+          ErrorCode.TOO_LARGE,
+          "its labels make its entry in the map larger than %s: shorten them"
+              .formatted(ByteUnits.format(SignedMap.ENTRY_BYTES)));
+    }
+    if (all.size() > SignedMap.MEMBERS
+        || all.stream().mapToInt(other -> SignedMap.entry(other).length()).sum()
+            > SignedMap.MAP_BYTES) {
+      throw refusal(
+          ErrorCode.TOO_LARGE,
+          "the cluster map is full: remove nodes that are gone, or shorten labels");
+    }
+  }
+
+  private MillraceException refusal(ErrorCode code, String whyAndRemedy) {
+    return new MillraceException(code, "node " + from.node().brief() + ": " + whyAndRemedy);
+  }
+}

@@ -1,0 +1,38 @@
+package dev.millrace.cluster.volume;
+
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Extent;
+import dev.millrace.net.LostChunks;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Determines which of a cluster's chunks are lost, based on the last census of each volume.
+/// Thread-safe.
+record CensusLostChunks(
+    VolumeTable volumeTable, StorageControl storage, VolumeView<Boolean> endangered)
+    implements LostChunks {
+  CensusLostChunks(VolumeTable volumeTable, StorageControl storage) {
+    this(volumeTable, storage, VolumeView.where(volumeTable, storage, VolumeStatus::isAtRisk));
+  }
+
+  @Override
+  public boolean possible() {
+    volumeTable.load();
+    return !endangered.get().isEmpty();
+  }
+
+  @Override
+  public Set<ChunkId> among(List<Extent> chunks) {
+    volumeTable.load();
+    StorageHosts hosts = storage.hosts();
+    return chunks.stream()
+        .filter(extent ->
+            volumeTable
+                .find(extent.chunk().volume())
+                .filter(status -> status.hasLost(extent, hosts))
+                .isPresent())
+        .map(Extent::chunk)
+        .collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,49 @@
+package dev.millrace.cluster.volume;
+
+import dev.millrace.base.Waits;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.cluster.MasterStatus;
+import dev.millrace.net.LeadershipTerm;
+import dev.millrace.net.Registration;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// Makes chunk replacements wait for all masters, rather than only for a quorum. A master that
+/// missed a replacement still references the old chunks, and could later be recovered as the only
+/// voter. Thread-safe.
+public final class ChunkReplacementBarrier {
+  private static final long LONGEST_PAUSE_MILLIS = 1_000;
+
+  private final LeadershipTerm term;
+  private final Supplier<List<MasterStatus>> masters;
+  private final VolumeController volumes;
+
+  public ChunkReplacementBarrier(
+      LeadershipTerm term, Supplier<List<MasterStatus>> masters, VolumeController volumes) {
+    this.term = term;
+    this.masters = masters;
+    this.volumes = volumes;
+  }
+
+  /// Whether chunks may be replaced, which requires all masters to be responding.
+  public boolean allowed() {
+    return masters.get().stream().allMatch(MasterStatus::answers);
+  }
+
+  /// Blocks after a replacement until every master has received it or is no longer a voter. The old
+  /// chunks aren't freed during the wait.
+  public void awaitMasters(List<ChunkId> old) {
+    long index = term.appliedIndex();
+    try (Registration _ = volumes.keep(old)) {
+      for (long millis = 2; !allHave(index); millis = Math.min(2 * millis, LONGEST_PAUSE_MILLIS)) {
+        Waits.pause("conversion", Duration.ofMillis(millis));
+      }
+    }
+  }
+
+  private boolean allHave(long index) {
+    long laterEntries = term.appliedIndex() - index;
+    return masters.get().stream().allMatch(master -> master.missingEntries() <= laterEntries);
+  }
+}

@@ -1,0 +1,38 @@
+package dev.millrace.cluster.volume;
+
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.VolumeId;
+import java.util.List;
+import java.util.Optional;
+
+/// A planned change to a volume's replicas or shards.
+///
+/// @param status the state of the volume that the plan is based on
+/// @param members the members after the move
+/// @param receivers the members that receive chunks
+/// @param sources the nodes that have a copy, best first
+/// @param dropped the nodes whose copies are deleted at the end
+/// @param bytes the estimated amount of data to copy
+/// @param stripes present if shards are involved. It then defines the move, and the lists above
+///   only identify the nodes that are kept busy
+record VolumeMove(
+    VolumeStatus status,
+    StoragePolicy policy,
+    List<StorageHost> members,
+    List<StorageHost> receivers,
+    List<StorageHost> sources,
+    List<StorageHost> dropped,
+    long bytes,
+    Optional<StripeMove> stripes) {
+  VolumeId volume() {
+    return status.id();
+  }
+
+  /// Returns how many failure domains would have to fail for the volume to become unreadable. The
+  /// lower the number, the more urgent the move.
+  int safety() {
+    return StorageHosts.domains(sources.stream().filter(status::completeAt).toList())
+        - status.row().policy().needed()
+        + 1;
+  }
+}

@@ -1,0 +1,180 @@
+package dev.millrace.cluster.volume;
+
+import dev.millrace.model.Extent;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.Shortfall;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stripe;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import dev.millrace.wire.volume.Inventory;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Everything that the leader knows about one volume.
+///
+/// @param count the last census result, or empty before the volume's first census in this term
+record VolumeStatus(Volume row, Optional<CensusResult> count, RedundancyDemand demand) {
+  VolumeId id() {
+    return row.id();
+  }
+
+  /// Returns the census result for a node's copy. It is empty if the node wasn't counted, or may
+  /// have lost chunks since.
+  Optional<CensusResult.Copy> copy(StorageHost host) {
+    return count
+        .map(known -> known.copies().get(host.id()))
+        .filter(
+            copy -> host.inventory().filter(now -> now.revision() == copy.revision()).isPresent());
+  }
+
+  /// Returns a node's [#copy], unless its scrub is overdue, or damage was found after the census.
+  Optional<CensusResult.Copy> verified(StorageHost host) {
+    if (host.holding(row).filter(Inventory.Holding::overdue).isPresent()) {
+      return Optional.empty();
+    }
+    return copy(host).filter(copy -> damaged(host.holding(row)) <= damaged(copy.holding()));
+  }
+
+  private static long damaged(Optional<Inventory.Holding> holding) {
+    return holding.isPresent() ? holding.get().damaged() : 0;
+  }
+
+  boolean completeAt(StorageHost host) {
+    return copy(host).filter(CensusResult.Copy::complete).isPresent();
+  }
+
+  /// Returns how many referenced chunks a node is known to lack.
+  int missingChunkCount(StorageHost host) {
+    return copy(host).map(CensusResult.Copy::lacking).orElse(0);
+  }
+
+  /// Whether a node is known to lack all referenced chunks, for example because it has a new disk.
+  boolean emptyAt(StorageHost host) {
+    return count
+        .filter(known -> known.named() > 0 && missingChunkCount(host) == known.named())
+        .isPresent();
+  }
+
+  /// Returns how many referenced chunks have no good copy or too few shards, or 0 before the first
+  /// census.
+  int unreadableCount() {
+    return count.map(CensusResult::unreadableCount).orElse(0);
+  }
+
+  /// Whether some chunk may have too few copies or shards to be read. A copy that hasn't been
+  /// counted is assumed to be good.
+  boolean isAtRisk(StorageHosts hosts) {
+    return holders(hosts, CensusResult.Copy::complete).size() < row.policy().needed();
+  }
+
+  /// Whether a chunk is known to have too few copies or shards on the members that are not lost.
+  boolean hasLost(Extent chunk, StorageHosts hosts) {
+    return !isReadable(chunk, holders(hosts, copy -> copy.has(chunk.chunk().local())));
+  }
+
+  private List<StorageHost> holders(StorageHosts hosts, Predicate<CensusResult.Copy> good) {
+    return hosts.members(row).stream()
+        .filter(host -> !host.lost() && copy(host).map(good::test).orElse(true))
+        .toList();
+  }
+
+  /// Whether these members are enough to read a chunk. A small chunk leaves some data shards empty,
+  /// and a reader doesn't need those.
+  boolean isReadable(Extent chunk, List<StorageHost> holders) {
+    if (holders.size() >= row.policy().needed()
+        || !(row.policy() instanceof StoragePolicy.Erasure policy)) {
+      return holders.size() >= row.policy().needed();
+    }
+    Stripe stripe = new Stripe(policy, chunk.lengthBytes());
+    List<NodeId> holding = StorageHosts.ids(holders);
+    return IntStream.range(0, row.members().size())
+            .filter(index ->
+                stripe.shardBytes(index) == 0 || holding.contains(row.members().get(index)))
+            .count()
+        >= policy.needed();
+  }
+
+  /// Whether the volume is known to have no referenced chunks.
+  boolean unused() {
+    return count.filter(known -> known.named() == 0).isPresent();
+  }
+
+  /// Returns the policy that the volume should have in its current form. If it needs a
+  /// [#conversion], that is its current policy.
+  StoragePolicy demanded(StorageHosts hosts) {
+    return conversion(hosts).isPresent() ? row.policy() : wanted(hosts);
+  }
+
+  /// Returns the policy to convert the volume to, if meeting it requires splitting chunks into
+  /// stripes or reassembling them.
+  Optional<StoragePolicy> conversion(StorageHosts hosts) {
+    StoragePolicy wanted = wanted(hosts);
+    return StoragePolicy.needsConversion(row.policy(), wanted)
+        ? Optional.of(wanted)
+        : Optional.empty();
+  }
+
+  /// Returns the policies whose versions must be moved out of the volume, because other versions
+  /// need its current form.
+  Set<StoragePolicy> displaced(StorageHosts hosts) {
+    return conversion(hosts).isPresent()
+        ? Set.of()
+        : demand.userBucketPolicies().stream()
+            .filter(policy -> StoragePolicy.needsConversion(row.policy(), policy))
+            .collect(Collectors.toSet());
+  }
+
+  /// Returns the versions' policy that has the most copies or, if all are erasure codes, the most
+  /// parity.
+  private StoragePolicy wanted(StorageHosts hosts) {
+    return demand.policies().stream()
+        .max(
+            Comparator.comparing(
+                    (StoragePolicy policy) -> !(policy instanceof StoragePolicy.Erasure))
+                .thenComparingInt(policy -> hosts.target(policy) - policy.needed())
+                .thenComparing(row.policy()::equals)
+                .thenComparing(StoragePolicy::toString))
+        .orElse(row.policy());
+  }
+
+  /// Returns the policy to apply now. Redundancy is lowered only once no version that was promised
+  /// more can still be committed to the volume.
+  StoragePolicy policy(StorageHosts hosts) {
+    StoragePolicy demanded = demanded(hosts);
+    boolean lower = hosts.target(demanded) < hosts.target(row.policy());
+    return !lower || demand.settledEpoch().equals(OptionalLong.of(row.epoch()))
+        ? demanded
+        : row.policy();
+  }
+
+  /// Returns how far the volume falls short of a policy's copies, if at all. As with a write, a
+  /// member that is away doesn't count.
+  Optional<Shortfall> shortfall(StoragePolicy wanted, StorageHosts hosts) {
+    boolean shards = wanted instanceof StoragePolicy.Erasure;
+    if (StoragePolicy.needsConversion(row.policy(), wanted)) {
+      return Optional.of(
+          new Shortfall(0, hosts.target(wanted), "it is stored as " + row.policy(), shards));
+    }
+    List<StorageHost> good = new ArrayList<>();
+    String reason = "the source has only these copies, and repair will add the rest";
+    for (StorageHost member : hosts.members(row)) {
+      if (member.lost() || member.presence() == StorageHost.Presence.AWAY) {
+        reason = member.unwritableReason();
+      } else if (missingChunkCount(member) <= unreadableCount()) {
+        good.add(member);
+      }
+    }
+    int copies = hosts.copies(wanted, good);
+    return copies < hosts.target(wanted)
+        ? Optional.of(new Shortfall(copies, hosts.target(wanted), reason, shards))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,492 @@
+package dev.millrace.content;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Content;
+import dev.millrace.model.Extent;
+import dev.millrace.model.ReadStats;
+import dev.millrace.net.BufferPool;
+import dev.millrace.net.BufferPool.Size;
+import dev.millrace.wire.EncryptedChunk;
+import dev.millrace.wire.crypto.ChunkCipher;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Reads and decrypts content in runs of up to eight frames.
+///
+/// When writing to a sink, it starts to read ahead once a fetch turns out to be slow, because of a
+/// disk or the network. A long transfer reads ahead from the start. While memory is plentiful, the
+/// thread that fetches a run also decrypts it, so the transfer uses several cores. A short transfer
+/// from the page cache stays on the caller's thread, because switching threads would cost more than
+/// it saves.
+final class EncryptedContentReader implements ContentReader {
+  /// A fetch that takes this long turns on read-ahead. Reading 1 MiB from the page cache takes
+  /// about a third of this time.
+  private static final long SLOW_NANOS = 1_000_000;
+
+  private static final long LONG_TRANSFER_BYTES = Limits.CHUNK_BYTES;
+
+  /// The read size for a local disk. Two frames stay in the CPU cache all the way from the disk
+  /// read to the caller. A read through another thread or the network has more overhead than that
+  /// saves, so it uses eight frames.
+  private static final int DIRECT_STEP_BYTES = 2 * Limits.FRAME_BYTES;
+
+  /// The number of runs held at once when reading from a local disk, and (next constant) from other
+  /// nodes. The network window allows four requests to each of three members while one run is being
+  /// written.
+  private static final int DISK_WINDOW = 2;
+
+  private static final int NETWORK_WINDOW = 13;
+
+  /// The window that replaces [#DISK_WINDOW] while memory is plentiful.
+  private static final int OPENING_WINDOW = 4;
+
+  private final ReadTally tally = new ReadTally();
+  private final ChunkReads reads;
+  private final BufferPool pool;
+  private final Clock clock;
+  private final BiFunction<ChunkId, Integer, ChunkCipher> ciphers;
+  private final Content content;
+  private final List<Extent> extents;
+
+  /// The offset at which each extent starts. The last element is the total size.
+  private final long[] starts;
+
+  private final long sizeBytes;
+  private @Nullable ChunkCipher cipher;
+
+  /// A buffer for one decrypted frame, used when only part of a frame is needed.
+  private byte @Nullable [] frame;
+
+  /// The range of the content that the last read left in [#frame]. A search makes several reads
+  /// within one frame, which then has to be fetched only once.
+  private long heldFrom;
+
+  private long heldTo;
+
+  /// @param ciphers creates the cipher for a chunk, given its id and plaintext size
+  EncryptedContentReader(
+      ChunkReads reads,
+      BufferPool pool,
+      Clock clock,
+      BiFunction<ChunkId, Integer, ChunkCipher> ciphers,
+      Content content,
+      long sizeBytes) {
+    this.reads = reads;
+    this.pool = pool;
+    this.clock = clock;
+    this.ciphers = ciphers;
+    this.content = content;
+    this.sizeBytes = sizeBytes;
+    this.extents = content.extents();
+    this.starts = new long[extents.size() + 1];
+    for (int i = 0; i < extents.size(); i++) {
+      starts[i + 1] = starts[i] + extents.get(i).lengthBytes();
+    }
+  }
+
+  @Override
+  public long sizeBytes() {
+    return sizeBytes;
+  }
+
+  @Override
+  public ReadStats stats() {
+    return tally.stats();
+  }
+
+  @Override
+  public int stepBytes(long position) {
+    boolean direct =
+        !extents.isEmpty()
+            && position < sizeBytes
+            && reads.isDirect(extents.get(indexAt(position)).chunk());
+    return direct ? DIRECT_STEP_BYTES : ContentReader.super.stepBytes(position);
+  }
+
+  private void checkRange(long position, long length) {
+    if (position < 0 || length < 0 || position > sizeBytes - length) {
+      throw new MillraceException(
+          ErrorCode.INVALID_RANGE,
+          "range of %s bytes from %s: the object has %s bytes: request a range within that size"
+              .formatted(length, position, sizeBytes));
+    }
+  }
+
+  @Override
+  public void read(long position, byte[] target, int offset, int length) {
+    Objects.checkFromIndexSize(offset, length, target.length);
+    checkRange(position, length);
+    if (length == 0) {
+      return;
+    }
+    if (content instanceof Content.Inline inline) {
+      System.arraycopy(open(inline), (int) position, target, offset, length);
+      return;
+    }
+    if (frame != null && position >= heldFrom && position + length <= heldTo) {
+      System.arraycopy(frame, (int) (position - heldFrom), target, offset, length);
+      return;
+    }
+    byte[] encrypted = pool.acquire(framesSpanned(position, length));
+    try {
+      int at = offset;
+      for (Piece piece = first(position, length, encrypted);
+          piece != null;
+          piece = next(piece, position + length, encrypted)) {
+        Piece now = piece;
+        int to = at;
+        read(now, encrypted, bytes -> decryptInto(now, bytes, target, to));
+        at += now.length();
+      }
+    } finally {
+      pool.release(encrypted);
+    }
+  }
+
+  @Override
+  public void transferTo(long position, long length, OutputStream sink) {
+    checkRange(position, length);
+    if (length == 0) {
+      return;
+    }
+    if (content instanceof Content.Inline inline) {
+      write(sink, open(inline), (int) position, (int) length);
+      return;
+    }
+    try (Window window = new Window(position, length)) {
+      window.transferTo(sink);
+    }
+  }
+
+  /// A piece that is being fetched into a buffer.
+  private final class Fetch {
+    private final Piece piece;
+    private final byte[] encrypted;
+    private final ReadAhead<MillraceException> outcome;
+
+    /// Receives the plaintext if the fetching thread also decrypts the piece; otherwise null.
+    private final byte @Nullable [] plain;
+
+    /// Whether `plain` holds the whole verified piece. Read it only after `outcome` has completed.
+    private boolean opened;
+
+    Fetch(Piece piece, byte[] encrypted, boolean ahead) {
+      this.piece = piece;
+      this.encrypted = encrypted;
+      Extent extent = piece.extent();
+      ChunkCipher own =
+          ahead && pool.hasPlenty() ? ciphers.apply(extent.chunk(), extent.lengthBytes()) : null;
+      this.plain = own == null ? null : pool.tryAcquire(Size.of(encrypted)).orElse(null);
+      this.outcome = ahead ? ReadAhead.start(() -> run(own)) : ReadAhead.now(() -> run(own));
+    }
+
+    private Optional<MillraceException> run(@Nullable ChunkCipher opener) {
+      try {
+        read(piece, encrypted, _ -> {});
+        opened = opener != null && plain != null && isGood(() -> openAll(opener, plain));
+        return Optional.empty();
+      } catch (MillraceException e) {
+        return Optional.of(e);
+      }
+    }
+
+    private void openAll(ChunkCipher opener, byte[] target) {
+      for (int i = 0; i < piece.frameCount(); i++) {
+        opener.decryptFrame(
+            piece.firstFrame() + i,
+            encrypted,
+            i * EncryptedChunk.ENCRYPTED_FRAME_BYTES,
+            target,
+            i * Limits.FRAME_BYTES);
+      }
+    }
+
+    /// Writes the piece to the sink. If it fails authentication, it is read again, trying every
+    /// member.
+    void writeTo(OutputStream sink) {
+      Optional<MillraceException> failure = outcome.await();
+      if (failure.isPresent()) {
+        throw failure.get();
+      }
+      Written written = new Written(sink);
+      if (opened && plain != null) {
+        write(sink, plain, piece.from() % Limits.FRAME_BYTES, piece.length());
+      } else if (!isGood(() -> openTo(piece, encrypted, written))) {
+        read(piece, encrypted, bytes -> openTo(piece, bytes, written));
+      }
+    }
+
+    /// Waits until the fetch has stopped using its buffers, and returns the ciphertext buffer for
+    /// reuse.
+    byte[] finish() {
+      outcome.finish();
+      if (plain != null) {
+        pool.release(plain);
+      }
+      return encrypted;
+    }
+  }
+
+  /// The read-ahead window of one transfer: the pieces that have been requested but not yet written
+  /// to the sink.
+  private final class Window implements AutoCloseable {
+    private final long end;
+    private final Size size;
+
+    /// A pooled buffer that serves as the reader's `frame` during the transfer, which saves
+    /// allocating and zeroing one.
+    private final byte @Nullable [] lentFrame;
+
+    private final Deque<Fetch> fetches = new ArrayDeque<>();
+    private final Deque<byte[]> idle = new ArrayDeque<>();
+    private @Nullable Piece next;
+    private boolean ahead;
+
+    Window(long position, long length) {
+      byte[] encrypted = pool.acquire(framesSpanned(position, length));
+      this.end = position + length;
+      this.size = Size.of(encrypted);
+      this.next = first(position, length, encrypted);
+      this.ahead = length >= LONG_TRANSFER_BYTES && pool.hasPlenty();
+      idle.add(encrypted);
+      this.lentFrame =
+          frame == null && pool.hasPlenty() ? pool.tryAcquire(Size.SMALL).orElse(null) : null;
+      if (lentFrame != null) {
+        frame = lentFrame;
+      }
+    }
+
+    void transferTo(OutputStream sink) {
+      for (fill(); !fetches.isEmpty(); fill()) {
+        fetches.getFirst().writeTo(sink);
+        idle.add(fetches.removeFirst().finish());
+      }
+    }
+
+    private void fill() {
+      for (Piece piece = next; piece != null && hasBufferFor(piece); piece = next) {
+        long begin = clock.nanoTime();
+        Fetch fetch = new Fetch(piece, idle.getFirst(), ahead);
+        idle.removeFirst();
+        fetches.add(fetch);
+        ahead |= clock.nanoTime() - begin >= SLOW_NANOS;
+        next = next(piece, end, fetch.encrypted);
+      }
+    }
+
+    private boolean hasBufferFor(Piece piece) {
+      if (idle.isEmpty() && ahead && mayGrow(piece)) {
+        pool.tryAcquire(size).ifPresent(idle::add);
+      }
+      return !idle.isEmpty();
+    }
+
+    private boolean mayGrow(Piece piece) {
+      return fetches.size() < DISK_WINDOW
+          || (pool.hasPlenty()
+              && fetches.size()
+                  < (reads.isHere(piece.extent().chunk()) ? OPENING_WINDOW : NETWORK_WINDOW));
+    }
+
+    @Override
+    public void close() {
+      fetches.forEach(fetch -> pool.release(fetch.finish()));
+      idle.forEach(pool::release);
+      if (lentFrame != null) {
+        frame = null;
+        pool.release(lentFrame);
+      }
+    }
+  }
+
+  /// Reads a piece, trying every member if necessary. Failures are reworded for users, who know
+  /// nothing about chunks.
+  private void read(Piece piece, byte[] encrypted, ChunkReads.FrameConsumer consumer) {
+    try {
+      reads.read(new ChunkReads.ReadRequest(piece.run(), encrypted, consumer, tally));
+    } catch (MillraceException e) {
+      if (e.getCause() instanceof StripeRead.TooFewShards) {
+        throw e;
+      }
+      throw switch (e.code()) {
+        case CORRUPT_DATA ->
+            new MillraceException(
+                e.code(),
+                "stored data is damaged, and no good copy is left: upload the file again, or restore it from a backup",
+                e);
+        case UNAVAILABLE ->
+            new MillraceException(
+                e.code(),
+                "stored data is unavailable: try again when the nodes that hold it are back online",
+                e);
+        default -> e;
+      };
+    }
+  }
+
+  /// Runs the decryption, and returns false if the prefetched frames fail authentication.
+  private static boolean isGood(Runnable opening) {
+    return Failures.tolerating(ErrorCode.CORRUPT_DATA, opening);
+  }
+
+  /// The unit of one fetch: a byte range within one extent, which determines the frames to read.
+  ///
+  /// @param from the offset of the first wanted byte within the extent
+  private record Piece(int index, Extent extent, int from, int length) {
+    int firstFrame() {
+      return from / Limits.FRAME_BYTES;
+    }
+
+    int frameCount() {
+      return (from + length - 1) / Limits.FRAME_BYTES - firstFrame() + 1;
+    }
+
+    ChunkReads.Run run() {
+      return new ChunkReads.Run(extent.chunk(), extent.lengthBytes(), firstFrame(), frameCount());
+    }
+  }
+
+  private static int framesSpanned(long position, long length) {
+    long frames =
+        (position % Limits.FRAME_BYTES + length + Limits.FRAME_BYTES - 1) / Limits.FRAME_BYTES;
+    return (int) Math.min(Size.MEDIUM.frames(), frames);
+  }
+
+  private @Nullable Piece first(long position, long length, byte[] encrypted) {
+    return piece(indexAt(position), position, position + length, encrypted);
+  }
+
+  /// The index of the extent that contains `position`.
+  private int indexAt(long position) {
+    int found = Arrays.binarySearch(starts, position);
+    return found >= 0 ? found : -found - 2;
+  }
+
+  private @Nullable Piece next(Piece piece, long end, byte[] encrypted) {
+    long position = starts[piece.index()] + piece.from() + piece.length();
+    int index = position == starts[piece.index() + 1] ? piece.index() + 1 : piece.index();
+    return piece(index, position, end, encrypted);
+  }
+
+  private @Nullable Piece piece(int index, long position, long end, byte[] encrypted) {
+    if (position >= end) {
+      return null;
+    }
+    Extent extent = extents.get(index);
+    int from = (int) (position - starts[index]);
+    int frames = encrypted.length / EncryptedChunk.ENCRYPTED_FRAME_BYTES;
+    int upTo = (from / Limits.FRAME_BYTES + frames) * Limits.FRAME_BYTES;
+    long to = Math.min(Math.min(upTo, extent.lengthBytes()), end - starts[index]);
+    return new Piece(index, extent, from, (int) (to - from));
+  }
+
+  private ChunkCipher cipher(Extent extent) {
+    ChunkCipher last = cipher;
+    if (last == null || !last.chunk().equals(extent.chunk())) {
+      last = ciphers.apply(extent.chunk(), extent.lengthBytes());
+      cipher = last;
+    }
+    return last;
+  }
+
+  /// Returns the [#frame] buffer for reuse, and invalidates the range that it held.
+  private byte[] frame() {
+    heldTo = heldFrom;
+    byte[] there = frame;
+    if (there == null) {
+      there = new byte[(int) Math.min(Limits.FRAME_BYTES, sizeBytes)];
+      frame = there;
+    }
+    return there;
+  }
+
+  /// Decrypts whole frames directly into the target, and partial frames by way of [#frame].
+  private void decryptInto(Piece piece, byte[] encrypted, byte[] target, int offset) {
+    ChunkCipher opener = cipher(piece.extent());
+    int end = piece.from() + piece.length();
+    for (int i = 0; i < piece.frameCount(); i++) {
+      int number = piece.firstFrame() + i;
+      int start = number * Limits.FRAME_BYTES;
+      int size = opener.frameBytes(number);
+      int from = Math.max(start, piece.from());
+      int to = Math.min(start + size, end);
+      int encryptedAt = i * EncryptedChunk.ENCRYPTED_FRAME_BYTES;
+      int targetAt = offset + from - piece.from();
+      if (from == start && to == start + size) {
+        opener.decryptFrame(number, encrypted, encryptedAt, target, targetAt);
+      } else {
+        byte[] plain = frame();
+        opener.decryptFrame(number, encrypted, encryptedAt, plain, 0);
+        System.arraycopy(plain, from - start, target, targetAt, to - from);
+        heldFrom = starts[piece.index()] + start;
+        heldTo = heldFrom + size;
+      }
+    }
+  }
+
+  /// Counts the frames of a piece that have been written to the sink, so that a retry continues
+  /// where the failed attempt stopped.
+  private static final class Written {
+    private final OutputStream sink;
+    private int frames;
+
+    Written(OutputStream sink) {
+      this.sink = sink;
+    }
+  }
+
+  private void openTo(Piece piece, byte[] encrypted, Written written) {
+    ChunkCipher opener = cipher(piece.extent());
+    int end = piece.from() + piece.length();
+    byte[] plain = frame();
+    while (written.frames < piece.frameCount()) {
+      int number = piece.firstFrame() + written.frames;
+      int start = number * Limits.FRAME_BYTES;
+      int size =
+          opener.decryptFrame(
+              number, encrypted, written.frames * EncryptedChunk.ENCRYPTED_FRAME_BYTES, plain, 0);
+      int from = Math.max(start, piece.from());
+      int to = Math.min(start + size, end);
+      write(written.sink, plain, from - start, to - from);
+      written.frames++;
+    }
+  }
+
+  private byte[] open(Content.Inline inline) {
+    byte[] plain = new byte[(int) sizeBytes];
+    ChunkCipher opener = ciphers.apply(inline.sealedAs(), plain.length);
+    byte[] encrypted = inline.sealed().toArray();
+    if (encrypted.length != EncryptedChunk.encryptedLength(plain.length)) {
+      throw new MillraceException(
+          ErrorCode.CORRUPT_DATA,
+          "inline content: %s sealed bytes for %s: restore the catalog from its backup"
+              .formatted(encrypted.length, plain.length));
+    }
+    opener.decryptFrame(0, encrypted, 0, plain, 0);
+    return plain;
+  }
+
+  private static void write(OutputStream sink, byte[] bytes, int offset, int length) {
+    try {
+      sink.write(bytes, offset, length);
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.IO_ERROR,
+          "output: writing failed (" + e.getMessage() + "): check the destination",
+          e);
+    }
+  }
+}

@@ -1,0 +1,360 @@
+package dev.millrace.content;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Check;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.Limits;
+import dev.millrace.content.ContentWriter.Written;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.ChunkPosition;
+import dev.millrace.model.Content;
+import dev.millrace.model.Manifest;
+import dev.millrace.net.BufferPool;
+import dev.millrace.net.BufferPool.Size;
+import dev.millrace.wire.EncryptedChunk;
+import dev.millrace.wire.crypto.ChunkCipher;
+import dev.millrace.wire.crypto.DataKey;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/// Splits a stream into chunks, and encrypts and sends each chunk while the next is being filled.
+///
+/// ```
+/// caller           write → buffer ──full, and more comes──▶ dispatch
+/// MD5 thread                └─ a MiB at a time ─▶ digested ─┐
+/// thread per chunk                                          └▶ encrypt in place → all members
+/// ```
+///
+/// The last chunk is held back until [#finish], because its header must mark it as the last. A
+/// buffer is replaced by a larger one as data arrives. If memory is short, the chunk is sent at its
+/// current size instead, so that no writer waits for memory while holding some.
+///
+/// In a cluster, a chunk whose length is known from [#expect] can be sent *early*: its frames are
+/// sent while later frames are still arriving, and only its last frame is held back.
+final class EncryptedContentWriter implements ContentWriter {
+  private static final int DIGEST_STEP_BYTES = 1 << 20;
+
+  /// A stream up to this length is split into 1 MiB chunks if there is no capacity for a large
+  /// early chunk. Otherwise, the network would be idle for much of the transfer.
+  private static final long SHORT_STREAM_BYTES = 2L * Limits.CHUNK_BYTES;
+
+  /// The resources that all writers of a store share.
+  ///
+  /// @param earlyFrames limits the total frames of the early chunks over 1 MiB that are being
+  ///   filled
+  record Parts(
+      BufferPool pool,
+      IdSource ids,
+      Executor digesters,
+      ActiveWriters writers,
+      Semaphore earlyFrames) {}
+
+  /// An early chunk that is being filled.
+  ///
+  /// @param heldFrames the permits that it holds from [Parts#earlyFrames]
+  /// @param release releases the writer's reference to the buffer
+  private record EarlyChunk(ChunkSender.SizedChunk sized, int heldFrames, Runnable release) {}
+
+  private final Parts parts;
+  private final boolean allowInline;
+  private final DataKey dataKey;
+
+  private final @Nullable AsyncMd5 md5;
+  private final InFlightChunks inFlight;
+  private final ActiveWriters.Handle handle;
+
+  private byte @Nullable [] buffer;
+  private @Nullable EarlyChunk early;
+  private long expectedBytes;
+  private int filled;
+  private int digested;
+  private int dispatched;
+  private long sentBytes;
+  private boolean ended;
+
+  /// @param allowInline as in [dev.millrace.model.VersionWriteSpec]
+  EncryptedContentWriter(
+      Parts parts,
+      boolean allowInline,
+      Optional<AsyncMd5.Digest> digest,
+      DataKey dataKey,
+      InFlightChunks inFlight) {
+    this.parts = parts;
+    this.allowInline = allowInline;
+    this.dataKey = dataKey;
+    this.inFlight = inFlight;
+    this.handle = parts.writers().begin();
+    this.md5 = digest.map(it -> new AsyncMd5(parts.digesters(), it)).orElse(null);
+  }
+
+  @Override
+  public void expect(long sizeBytes) {
+    expectedBytes = sizeBytes;
+  }
+
+  @Override
+  public void write(byte[] source, int offset, int length) {
+    Objects.checkFromIndexSize(offset, length, source.length);
+    Check.that(!ended, "write after the end of %d bytes", sentBytes);
+    Check.that(
+        expectedBytes == 0 || sentBytes + filled + length <= expectedBytes,
+        "more than the %d bytes that were promised",
+        expectedBytes);
+    inFlight.throwFailure();
+    for (int from = offset, end = offset + length; from < end; ) {
+      byte[] target = bufferWithSpace(end - from);
+      int inFrame = filled % Limits.FRAME_BYTES;
+      int count = Math.min(end - from, Limits.FRAME_BYTES - inFrame);
+      System.arraycopy(source, from, target, encryptedOffset(filled), count);
+      filled += count;
+      from += count;
+      digestAhead(target);
+    }
+  }
+
+  /// Converts a plaintext offset into a buffer offset, allowing for the tag after each frame.
+  private static int encryptedOffset(int plainOffset) {
+    return plainOffset / Limits.FRAME_BYTES * EncryptedChunk.ENCRYPTED_FRAME_BYTES
+        + plainOffset % Limits.FRAME_BYTES;
+  }
+
+  /// Returns a buffer with space for at least one byte, growing or dispatching the current buffer
+  /// if it is full.
+  private byte[] bufferWithSpace(int wantedBytes) {
+    byte[] current = buffer;
+    if (current != null) {
+      int capacity = Size.of(current).frames() * Limits.FRAME_BYTES;
+      if (filled < capacity) {
+        return current;
+      }
+      if (filled < Limits.CHUNK_BYTES && early == null) {
+        Optional<byte[]> grown = parts.pool().tryAcquire(Size.of(current).larger());
+        if (grown.isPresent()) {
+          System.arraycopy(current, 0, grown.get(), 0, encryptedOffset(filled));
+          buffer = grown.get();
+          parts.pool().release(current);
+          return grown.get();
+        }
+      }
+      dispatch(current, false, false);
+    }
+    int restBytes = Math.clamp(expectedBytes - sentBytes, 0, Limits.CHUNK_BYTES);
+    if (expectedBytes > Size.MEDIUM.bytes()
+        && restBytes > ReplicaWriter.SHORT_BYTES
+        && inFlight.wantsEarlyChunk()) {
+      beginEarly(restBytes);
+    }
+    byte[] fresh = buffer;
+    if (fresh == null) {
+      fresh =
+          dispatched == 0
+              ? parts
+                  .pool()
+                  .acquire(EncryptedChunk.frameCount(Math.min(wantedBytes, Limits.CHUNK_BYTES)))
+              : nextBuffer();
+    }
+    buffer = fresh;
+    return fresh;
+  }
+
+  /// Starts an early chunk, if the memory for one is available without waiting.
+  private void beginEarly(int restBytes) {
+    Size size = Size.of(EncryptedChunk.frameCount(restBytes));
+    int held = size.frames() > Size.MEDIUM.frames() ? size.frames() : 0;
+    if (held > 0 && parts.earlyFrames().tryAcquire(held)) {
+      try {
+        beginEarly(size, restBytes, held);
+      } finally {
+        parts.earlyFrames().release(early == null ? held : 0);
+      }
+    }
+    if (early == null && (held == 0 || expectedBytes <= SHORT_STREAM_BYTES)) {
+      beginEarly(Size.MEDIUM, restBytes, 0);
+    }
+  }
+
+  private void beginEarly(Size size, int restBytes, int heldFrames) {
+    byte[] fresh = parts.pool().tryAcquire(size).orElse(null);
+    if (fresh != null) {
+      buffer = fresh;
+      int plainBytes = Math.min(restBytes, size.frames() * Limits.FRAME_BYTES);
+      boolean last = sentBytes + plainBytes == expectedBytes;
+      ChunkSender.SizedChunk sized =
+          sized(fresh, new ChunkPosition(dispatched, sentBytes, plainBytes, last, last), true);
+      early = new EarlyChunk(sized, heldFrames, send(sized));
+    }
+  }
+
+  private ChunkSender.SizedChunk sized(byte[] full, ChunkPosition position, boolean isEarly) {
+    ChunkFill fill = new ChunkFill(EncryptedChunk.frameCount(position.plainBytes()));
+    return new ChunkSender.SizedChunk(full, dataKey, position, fill, isEarly);
+  }
+
+  /// Starts a thread that sends the chunk.
+  ///
+  /// @return a callback to run once the buffer is no longer being filled or digested. The buffer
+  ///   returns to the pool when the sending thread has finished too
+  private Runnable send(ChunkSender.SizedChunk sized) {
+    AtomicInteger users = new AtomicInteger(2);
+    Runnable release =
+        () -> {
+          if (users.decrementAndGet() == 0) {
+            parts.pool().release(sized.buffer());
+          }
+        };
+    inFlight.begin();
+    inFlight.send(sized, release);
+    return release;
+  }
+
+  /// Acquires the next buffer. It waits for this stream's own chunks to be stored if that frees a
+  /// large buffer, and accepts a smaller one if other streams hold the memory.
+  private byte[] nextBuffer() {
+    while (true) {
+      Optional<byte[]> large = parts.pool().tryAcquire(Size.LARGE);
+      if (large.isPresent()) {
+        return large.get();
+      }
+      if (!inFlight.awaitArrival()) {
+        return parts.pool().acquire(Size.LARGE.frames());
+      }
+    }
+  }
+
+  /// Digests the bytes written since the last step, but only in a buffer that won't be replaced by
+  /// a larger one.
+  private void digestAhead(byte[] target) {
+    if (early != null) {
+      ChunkFill fill = early.sized().fill();
+      int ready = Math.min(filled / Limits.FRAME_BYTES, fill.frames() - 1);
+      if (ready * Limits.FRAME_BYTES > digested) {
+        digest(target, ready * Limits.FRAME_BYTES, () -> fill.grewTo(ready));
+      }
+    } else if (md5 != null
+        && filled - digested >= DIGEST_STEP_BYTES
+        && target.length == Size.LARGE.bytes()) {
+      digest(target, filled, () -> {});
+    }
+  }
+
+  /// Digests the buffer up to an offset, and then runs `after`.
+  private void digest(byte[] target, int to, Runnable after) {
+    if (md5 == null) {
+      after.run();
+    } else {
+      md5.add(target, digested, to, after);
+    }
+    digested = to;
+  }
+
+  private void dispatch(byte[] full, boolean lastExtent, boolean lastPiece) {
+    var position = new ChunkPosition(dispatched, sentBytes, filled, lastExtent, lastPiece);
+    ChunkSender.SizedChunk sized = early == null ? sized(full, position, false) : early.sized();
+    Check.that(position.equals(sized.position()), "%s was promised", sized.position());
+    if (early == null && dispatched == 0 && digested == 0 && filled <= DIGEST_STEP_BYTES) {
+      // Digest a single step here. It isn't worth a handoff to the MD5 thread, and the sender then
+      // needn't wait.
+      if (md5 != null) {
+        md5.update(full, 0, filled);
+      }
+      sized.fill().grewTo(sized.fill().frames());
+      send(sized).run();
+    } else {
+      Runnable release = early == null ? send(sized) : endEarly(early);
+      digest(
+          full,
+          filled,
+          () -> {
+            release.run();
+            sized.fill().grewTo(sized.fill().frames());
+          });
+    }
+    buffer = null;
+    dispatched++;
+    sentBytes += filled;
+    filled = 0;
+    digested = 0;
+  }
+
+  private Runnable endEarly(EarlyChunk chunk) {
+    parts.earlyFrames().release(chunk.heldFrames());
+    early = null;
+    return chunk.release();
+  }
+
+  @Override
+  public Written finish(boolean lastPiece) {
+    Check.that(!ended, "second end of %d bytes", sentBytes);
+    try {
+      byte[] held = buffer;
+      if (held != null && allowInline && dispatched == 0 && filled <= Limits.INLINE_BYTES) {
+        return inline(held);
+      }
+      if (held != null) {
+        dispatch(held, true, lastPiece);
+      }
+
+      Manifest manifest = inFlight.join();
+      Check.that(
+          manifest.sizeBytes() == sentBytes, "%d bytes of %d", manifest.sizeBytes(), sentBytes);
+      end();
+      return new Written(sentBytes, digest(), new Content.Chunked(manifest));
+    } finally {
+      if (!ended) {
+        abort();
+      }
+    }
+  }
+
+  private Written inline(byte[] held) {
+    int size = filled;
+    if (md5 != null) {
+      md5.update(held, 0, size);
+    }
+    ChunkId sealedAs = ChunkCipher.inlineId(parts.ids().random64());
+    int encrypted = new ChunkCipher(dataKey, sealedAs, size).encryptInPlace(held);
+    Content content = new Content.Inline(sealedAs, Bytes.copyOf(held, 0, encrypted));
+    buffer = null;
+    parts.pool().release(held);
+    end();
+    return new Written(size, digest(), content);
+  }
+
+  private Optional<String> digest() {
+    return md5 == null ? Optional.empty() : Optional.of(md5.finish());
+  }
+
+  private void end() {
+    ended = true;
+    parts.writers().end(handle);
+  }
+
+  @Override
+  public void abort() {
+    if (ended) {
+      return;
+    }
+    ended = true;
+    byte[] held = buffer;
+    buffer = null;
+    if (held != null && md5 != null) {
+      // Wait until the MD5 thread has finished reading the buffer.
+      FutureTask<Boolean> passed = new FutureTask<>(() -> true);
+      md5.add(held, filled, filled, passed);
+      UninterruptibleWaits.forEnd(passed);
+    }
+    if (early != null) {
+      early.sized().fill().abandon();
+      endEarly(early).run();
+    } else if (held != null) {
+      parts.pool().release(held);
+    }
+    inFlight.abandon();
+    parts.writers().end(handle);
+  }
+}

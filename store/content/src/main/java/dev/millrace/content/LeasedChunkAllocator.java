@@ -1,0 +1,217 @@
+package dev.millrace.content;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.content.ChunkAllocator.Placement;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.CatalogTag;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.ChunkPosition;
+import dev.millrace.model.Extent;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.Shortfall;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionWriteSpec;
+import dev.millrace.net.StorageNodes;
+import dev.millrace.net.StorageNodes.Reachability;
+import dev.millrace.net.VolumeLease;
+import dev.millrace.net.VolumeLeases;
+import dev.millrace.wire.crypto.RecoveryHeader;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Places one writer's chunks in volumes leased from the leader. Thread-safe.
+///
+/// A writer stays on the same volume for 64 MiB, so that a task can find its whole piece on one
+/// node. On a standalone node, each chunk goes to the next volume instead, to keep all disks busy.
+final class LeasedChunkAllocator implements ChunkAllocator {
+  private static final Logger LOG = LoggerFactory.getLogger(LeasedChunkAllocator.class);
+
+  /// The services that all writers of a store share.
+  record Parts(
+      VolumeLeases leases,
+      StorageNodes nodes,
+      VolumeMap map,
+      ReplicaWriter replicaWriter,
+      IdSource ids) {}
+
+  private final Parts parts;
+  private final VersionWriteSpec writeSpec;
+  private final ContentAccess access;
+
+  private final Map<ChunkId, Shortfall> degraded = new ConcurrentHashMap<>();
+
+  private volatile @Nullable Bucket knownBucket;
+
+  /// The Raft log's time when the first lease was granted. Only leases in a cluster have this time.
+  private volatile OptionalLong leasedMillis = OptionalLong.empty();
+
+  @GuardedBy("this")
+  private @Nullable VolumeLease lease;
+
+  @GuardedBy("this")
+  private long run;
+
+  /// The error with which a lease was refused. Later chunks fail with it at once instead of waiting
+  /// for the same response.
+  @GuardedBy("this")
+  private @Nullable MillraceException refusal;
+
+  LeasedChunkAllocator(Parts parts, VersionWriteSpec writeSpec, ContentAccess access) {
+    this.parts = parts;
+    this.writeSpec = writeSpec;
+    this.access = access;
+  }
+
+  @Override
+  public void check() {
+    bucket();
+  }
+
+  private Bucket bucket() {
+    Bucket bucket = knownBucket;
+    if (bucket == null) {
+      bucket = access.bucket(writeSpec.bucket());
+      knownBucket = bucket;
+    }
+    return bucket;
+  }
+
+  @Override
+  public Placement placement(ChunkPosition position, Set<NodeId> avoid) {
+    VolumeLease held = lease(position, avoid);
+    ChunkId id =
+        new ChunkId(
+            held.volume().id().value(),
+            CatalogTag.local(writeSpec.bucket(), parts.ids().random64()));
+    held.shortfall().ifPresent(shortfall -> degraded.put(id, shortfall));
+    RecoveryHeader recovery =
+        new RecoveryHeader(
+            writeSpec.bucket(),
+            writeSpec.key(),
+            writeSpec.version(),
+            writeSpec.piece(),
+            position.extent(),
+            position.offset(),
+            position.lastExtent(),
+            position.lastPiece(),
+            writeSpec.dataKey());
+    return new Placement(id, held.volume(), access.header(id, recovery));
+  }
+
+  private synchronized VolumeLease lease(ChunkPosition position, Set<NodeId> avoid) {
+    long wantedRun = position.offset() / Limits.RUN_BYTES;
+    if (refusal != null) {
+      throw refusal;
+    }
+    if (lease == null || wantedRun > run || !goesOn(lease, avoid)) {
+      try {
+        lease = newLease(position, avoid);
+      } catch (MillraceException e) {
+        refusal = e;
+        throw e;
+      }
+      run = Math.max(run, wantedRun);
+    }
+    return lease;
+  }
+
+  private boolean goesOn(VolumeLease held, Set<NodeId> avoid) {
+    return !parts.nodes().allHere(held.volume())
+        && Clock.system().nanoTime() - held.untilNanos() < 0
+        && held.volume().members().stream()
+            .noneMatch(member ->
+                avoid.contains(member) || parts.nodes().reach(member) == Reachability.SILENT);
+  }
+
+  @GuardedBy("this")
+  private VolumeLease newLease(ChunkPosition position, Set<NodeId> avoid) {
+    Bucket bucket = bucket();
+    VolumeLease fresh =
+        position.sole() && position.plainBytes() <= Limits.FRAME_BYTES
+            ? parts.leases().openShared(bucket.policy(), avoid)
+            : parts.leases().open(bucket.policy(), avoid);
+    if (fresh.shortfall().isPresent() && (writeSpec.requireFull() || bucket.fullWrites())) {
+      throw new MillraceException(
+          ErrorCode.TOO_FEW_COPIES,
+          "%s: not stored, it would have only %s: try again when 'millrace health' reports no problems, or "
+                  .formatted(
+                      Text.printable(writeSpec.bucket() + "/" + writeSpec.key()),
+                      fresh.shortfall().get())
+              + (bucket.fullWrites()
+                  ? "allow fewer copies with 'millrace policy'"
+                  : "omit --require-full"));
+    }
+    parts.map().remember(fresh.volume());
+    if (leasedMillis.isEmpty()) {
+      leasedMillis = fresh.logMillis();
+    }
+    return fresh;
+  }
+
+  @Override
+  public void failed(Placement placement, Map<NodeId, ErrorCode> reasons) {
+    access.free(List.of(placement.id()));
+    VolumeLease ended =
+        new VolumeLease(
+            placement.volume(), Clock.system().nanoTime(), Optional.empty(), OptionalLong.empty());
+    reasons.forEach((member, reason) -> parts.leases().report(ended, member, reason));
+    synchronized (this) {
+      if (lease != null && lease.volume().equals(placement.volume())) {
+        lease = null;
+      }
+    }
+  }
+
+  @Override
+  public Manifest manifest(List<Extent> extents) {
+    if (leasedMillis.isPresent() && extents.size() > 1) {
+      // Skip the last chunk, which has only just been stored.
+      new PresenceCheck(parts.map(), parts.nodes())
+          .require(
+              new Manifest(
+                      extents.subList(0, extents.size() - 1),
+                      Optional.empty(),
+                      OptionalLong.empty())
+                  .chunks());
+    }
+    if (degraded.isEmpty()) {
+      return new Manifest(extents, Optional.empty(), leasedMillis);
+    }
+    Optional<Shortfall> worst =
+        Shortfall.worst(
+            extents.stream().map(extent -> degraded.get(extent.chunk())).filter(Objects::nonNull));
+    worst.ifPresent(shortfall -> logDegraded(writeSpec.bucket(), writeSpec.version(), shortfall));
+    return new Manifest(extents, worst, leasedMillis);
+  }
+
+  static void logDegraded(BucketName bucket, VersionId version, Shortfall shortfall) {
+    LOG.warn(
+        "event=write-degraded bucket={} version={} copies={} target={} reason=\"{}\"",
+        bucket,
+        version,
+        shortfall.copies(),
+        shortfall.target(),
+        shortfall.reason());
+  }
+
+  @Override
+  public void free(List<Extent> extents) {
+    access.free(new Manifest(extents, Optional.empty(), OptionalLong.empty()).chunks());
+  }
+}

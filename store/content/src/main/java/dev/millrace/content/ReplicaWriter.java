@@ -1,0 +1,203 @@
+package dev.millrace.content;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stripe;
+import dev.millrace.model.Volume;
+import dev.millrace.net.ChunkContext;
+import dev.millrace.net.ChunkService;
+import dev.millrace.net.StorageNodes;
+import dev.millrace.net.StorageNodes.Reachability;
+import dev.millrace.net.stripe.StripeCoder;
+import dev.millrace.wire.ChunkBatch;
+import dev.millrace.wire.EncryptedChunk;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Stores and deletes chunks on all members of a volume. Thread-safe.
+final class ReplicaWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaWriter.class);
+
+  private static final long DELETE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /// Up to this size, the writer sends the data to each member directly. A chain would cost more in
+  /// round trips than it saves in bandwidth.
+  static final int SHORT_BYTES = 4 * Limits.FRAME_BYTES;
+
+  /// The maximum time that a small chunk waits for its batch to be sent.
+  private static final Duration BATCH_WAIT = Duration.ofMillis(100);
+
+  private final StorageNodes nodes;
+  private final ChunkBatcher batcher = new ChunkBatcher(this::putAll, BATCH_WAIT);
+  private final MemberLatencies latencies = new MemberLatencies();
+  private final AtomicInteger turns = new AtomicInteger();
+
+  ReplicaWriter(StorageNodes nodes) {
+    this.nodes = nodes;
+  }
+
+  StorageNodes nodes() {
+    return nodes;
+  }
+
+  MemberLatencies latencies() {
+    return latencies;
+  }
+
+  /// Returns the next value of a non-negative counter, which is used to rotate the order of chains.
+  int nextTurn() {
+    return turns.getAndIncrement() & Integer.MAX_VALUE;
+  }
+
+  /// Stores a chunk on all members. Returns once the chunk is complete and every member has
+  /// responded or timed out.
+  ///
+  /// @return the members that failed. The other members may have stored the chunk
+  /// @throws MillraceException CANCELLED if the writer abandons the chunk
+  List<MemberFailure> put(Volume volume, OutgoingChunk chunk, long timeoutNanos) {
+    int shortBytes = volume.striped() ? 2 * SHORT_BYTES : SHORT_BYTES;
+    return nodes.isCluster() && (chunk.plainBytes() > shortBytes || !chunk.fill().isComplete())
+        ? new ChunkChain(this, volume, chunk, timeoutNanos).run()
+        : putWhole(volume, chunk.whole(), timeoutNanos);
+  }
+
+  /// Stores an already encrypted chunk on all members, and returns those that failed.
+  List<MemberFailure> put(Volume volume, EncryptedChunk chunk, long timeoutNanos) {
+    return put(volume, new OutgoingChunk(chunk), timeoutNanos);
+  }
+
+  private List<MemberFailure> putWhole(Volume volume, EncryptedChunk chunk, long timeoutNanos) {
+    if (!(volume.policy() instanceof StoragePolicy.Erasure policy)) {
+      return put(volume, Collections.nCopies(volume.members().size(), chunk), timeoutNanos);
+    }
+    int shardBytes = StripeCoder.shardBytes(new Stripe(policy, chunk.plainBytes()));
+    try (ShardBuffers buffers = new ShardBuffers(policy.members() - 1, shardBytes)) {
+      return put(volume, StripeCoder.cut(chunk, policy, buffers.arrays()), timeoutNanos);
+    }
+  }
+
+  /// Stores a writer's only chunk, and returns the members that failed. A small chunk may be
+  /// batched with those of other writers.
+  List<MemberFailure> putSole(Volume volume, OutgoingChunk chunk, long timeoutNanos) {
+    return chunk.plainBytes() <= Limits.FRAME_BYTES
+            && !volume.striped()
+            && ChunkBatch.takes(chunk.whole())
+        ? batcher.put(volume, chunk.whole(), timeoutNanos)
+        : put(volume, chunk, timeoutNanos);
+  }
+
+  /// Stores small chunks in a volume that is not striped, and returns the members that failed.
+  List<MemberFailure> putAll(Volume volume, ChunkBatch batch, long timeoutNanos) {
+    return batch.chunks().size() == 1
+        ? put(volume, batch.chunks().getFirst(), timeoutNanos)
+        : toAll(volume, timeoutNanos, (_, chunks, context) -> chunks.putAll(context, batch));
+  }
+
+  /// @param parts the copy or shard for each member, in member order
+  private List<MemberFailure> put(Volume volume, List<EncryptedChunk> parts, long timeoutNanos) {
+    return toAll(
+        volume, timeoutNanos, (index, chunks, context) -> chunks.put(context, parts.get(index)));
+  }
+
+  /// A call that stores data on the member at `index`.
+  private interface Put {
+    void to(int index, ChunkService chunks, ChunkContext context);
+  }
+
+  private List<MemberFailure> toAll(Volume volume, long timeoutNanos, Put put) {
+    return toEach(
+        volume.members(),
+        index ->
+            call(
+                volume,
+                volume.members().get(index),
+                timeoutNanos,
+                (chunks, context) -> put.to(index, chunks, context)));
+  }
+
+  /// Runs an action for each member in parallel, and returns the members for which it threw.
+  ///
+  /// @param action receives the member's index in `members`
+  List<MemberFailure> toEach(List<NodeId> members, IntConsumer action) {
+    List<FutureTask<Boolean>> puts = new ArrayList<>();
+    while (puts.size() < members.size()) {
+      int index = puts.size();
+      puts.add(new FutureTask<>(() -> action.accept(index), true));
+    }
+    for (Runnable put : puts.subList(1, puts.size())) {
+      Thread.ofVirtual().name("millrace-put").start(put);
+    }
+    puts.getFirst().run();
+    List<MemberFailure> failures = new ArrayList<>();
+    for (int i = 0; i < puts.size(); i++) {
+      NodeId member = members.get(i);
+      UninterruptibleWaits.forEnd(puts.get(i))
+          .ifPresent(thrown ->
+              failures.add(
+                  new MemberFailure(
+                      member,
+                      nodes.reach(member) != Reachability.SELF,
+                      MemberFailure.reason(thrown))));
+    }
+    return failures;
+  }
+
+  /// Calls a member with a timeout adapted to its recent response times.
+  void call(
+      Volume volume, NodeId member, long leastNanos, BiConsumer<ChunkService, ChunkContext> call) {
+    Clock clock = Clock.system().paced();
+    ChunkContext context =
+        nodes.context(
+            member, volume.epoch(), latencies.timeoutNanos(clock.nanoTime(), member, leastNanos));
+    call.accept(nodes.chunks(member), context);
+    latencies.recordResponse(clock.nanoTime(), member, context.progress().longestSilenceNanos());
+  }
+
+  /// Frees unreferenced chunks, which may belong to different volumes.
+  void free(VolumeRows rows, List<ChunkId> all) {
+    all.stream()
+        .collect(Collectors.groupingBy(ChunkId::volume))
+        .forEach((volume, chunks) -> free(rows.volume(volume), chunks));
+  }
+
+  /// Frees unreferenced chunks without waiting for other nodes. Any that remain are swept later.
+  void free(Volume volume, List<ChunkId> chunks) {
+    for (NodeId member : volume.members()) {
+      switch (nodes.reach(member)) {
+        case SELF -> delete(member, volume, chunks);
+        case OWN_DISKS, SAME_MACHINE, NETWORK ->
+            Thread.ofVirtual().name("millrace-free").start(() -> delete(member, volume, chunks));
+        case SILENT -> {}
+      }
+    }
+  }
+
+  private void delete(NodeId member, Volume volume, List<ChunkId> chunks) {
+    try {
+      for (ChunkId chunk : chunks) {
+        nodes
+            .chunks(member)
+            .delete(
+                nodes.context(member, volume.epoch(), DELETE_NANOS),
+                chunk.in(volume.storedAs(member)));
+      }
+    } catch (MillraceException e) {
+      LOG.info(
+          "event=chunks-left volume={} node={} reason=\"{}\"", volume.id(), member, e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package dev.millrace.content.erased;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Id128;
+import dev.millrace.base.Text;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.ContentTag;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.wire.crypto.MasterKeys;
+import java.nio.ByteBuffer;
+
+/// Computes the entries (*marks*) of an [ErasedList]. Each mark is the first 128 bits of a SHA-256
+/// hash, so that the list reveals no names. Marks are persisted, so the hashed strings must never
+/// change.
+public final class ErasureHashes {
+  private ErasureHashes() {}
+
+  public static Id128 version(VersionId id) {
+    return hash("version " + id);
+  }
+
+  /// The mark for everything that a job wrote.
+  public static Id128 job(JobId id) {
+    return family(JobVersions.resultVersionId(id));
+  }
+
+  static Id128 family(VersionId id) {
+    return hash("job " + JobVersions.family(id));
+  }
+
+  /// The mark for the versions of a key or folder that were stored up to the mark's time.
+  public static Id128 name(KeyScope scope) {
+    return hash("name " + scope);
+  }
+
+  /// The mark for the copies that `run` uploaded of a local file, up to the mark's time.
+  public static Id128 localInput(ContentTag content) {
+    return hash("input " + content);
+  }
+
+  /// A mark that is equal for a version and its copies by reference, also after a rotation of the
+  /// master key. Two uploads of the same bytes have different marks.
+  public static Id128 storage(StoredVersion version, MasterKeys keys) {
+    Stored stored = version.stored();
+    if (stored.producer().isEmpty() || ContentTag.of(version).opaque()) {
+      return hash(
+          "key " + Text.hex(keys.unwrap(stored.key()).reveal().toArray()) + " " + stored.etag());
+    }
+    // All files of a job share one data key, and two of them can be equal by chance.
+    return stored
+        .content()
+        .firstChunk()
+        .map(ErasureHashes::chunk)
+        .orElseGet(() -> version(version.id()));
+  }
+
+  static Id128 chunk(ChunkId first) {
+    return hash("chunk " + first.volumeNumber() + " " + first.local());
+  }
+
+  /// The mark for the parts of the multipart upload that produced a version, which `catalog
+  /// rebuild` would recover as separate files.
+  public static Id128 parts(StoredVersion version, MasterKeys keys) {
+    return hash("parts " + Text.hex(keys.unwrap(version.stored().key()).reveal().toArray()));
+  }
+
+  /// The mark that exempts the version or name identified by `mark`, because the erasure left it in
+  /// place.
+  public static Id128 exemption(Id128 mark) {
+    return hash("spared " + mark);
+  }
+
+  /// The mark that exempts a version from all name marks, because it was moved away from an erased
+  /// name, or moved there later.
+  public static Id128 moved(VersionId id) {
+    return hash("moved " + id);
+  }
+
+  /// The mark that records that the erasure at this time also removed mixed results, which were
+  /// derived from other files as well.
+  public static Id128 withMixed(long millis) {
+    return hash("mixed " + millis);
+  }
+
+  private static Id128 hash(String text) {
+    ByteBuffer digest =
+        ByteBuffer.wrap(
+            Sha256.of(("millrace erased v1 " + text).getBytes(UTF_8)).value().toArray());
+    return new Id128(digest.getLong(), digest.getLong());
+  }
+}

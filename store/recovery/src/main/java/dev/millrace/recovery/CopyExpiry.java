@@ -1,0 +1,66 @@
+package dev.millrace.recovery;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which copies of the catalog have expired. Copies are ordered by their position in the
+/// log. Timestamps determine only a checkpoint's age, and if they contradict the log order, the
+/// copy is treated as the younger.
+final class CopyExpiry {
+  private CopyExpiry() {}
+
+  /// Returns a test for the copies that precede the newest old checkpoint. If no checkpoint is old,
+  /// no copy has expired.
+  ///
+  /// @param horizonMillis a checkpoint made at or before this time is old
+  /// @param nowMillis the current time. Later timestamps are known to be wrong
+  static Predicate<CopyName> expired(Stream<CopyName> copies, long horizonMillis, long nowMillis) {
+    List<CopyName.Checkpoint> checkpoints =
+        copies
+            .filter(CopyName.Checkpoint.class::isInstance)
+            .map(CopyName.Checkpoint.class::cast)
+            .sorted(
+                Comparator.comparing(CopyName.Checkpoint::lineage)
+                    .thenComparingLong(CopyName.Checkpoint::index))
+            .toList();
+    CopyName.@Nullable Checkpoint base = null;
+    long[] made = plausible(checkpoints, nowMillis);
+    for (int i = 0; i < made.length; i++) {
+      if (made[i] <= horizonMillis) {
+        base = checkpoints.get(i);
+      }
+    }
+    CopyName.Checkpoint oldest = base;
+    return copy -> oldest != null && before(copy, oldest);
+  }
+
+  /// Corrects the checkpoints' timestamps to match the log order. A timestamp in the future is
+  /// lowered to that of a later checkpoint, and then each timestamp is raised to at least that of
+  /// its predecessor.
+  private static long[] plausible(List<CopyName.Checkpoint> checkpoints, long nowMillis) {
+    long[] made = new long[checkpoints.size()];
+    long next = Long.MAX_VALUE;
+    for (int i = made.length - 1; i >= 0; i--) {
+      long said = checkpoints.get(i).madeMillis();
+      made[i] = said > nowMillis ? Math.min(said, next) : said;
+      next = Math.min(next, made[i]);
+    }
+    for (int i = 1; i < made.length; i++) {
+      made[i] = Math.max(made[i], made[i - 1]);
+    }
+    return made;
+  }
+
+  private static boolean before(CopyName copy, CopyName.Checkpoint oldest) {
+    int order = copy.lineage().compareTo(oldest.lineage());
+    return order < 0
+        || (order == 0
+            && switch (copy) {
+              case CopyName.Checkpoint checkpoint -> checkpoint.index() < oldest.index();
+              case CopyName.Log log -> log.lastIndex() <= oldest.index();
+            });
+  }
+}

@@ -1,0 +1,158 @@
+package dev.millrace.recovery;
+
+import dev.millrace.base.ExternalSort;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Extent;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.WrappedKey;
+import dev.millrace.wire.crypto.RecoveryHeader;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Reassembles versions from the recovery headers of their chunks. Chunks may be added in any
+/// order. They are sorted in temporary files, and only one version's extents are in memory at a
+/// time.
+///
+/// A version is complete if its pieces are numbered from 0 to the last piece without a gap. The
+/// same must hold for the extents of each piece, and their offsets must match their lengths. If a
+/// task ran twice, or an upload's part was sent twice, two chunks claim the same position. They
+/// must have the same length, and both or neither must end the piece. They are then taken to have
+/// the same bytes, and the first is used.
+final class VersionSalvage implements AutoCloseable {
+  /// A version that can be restored.
+  record Salvaged(
+      BucketName bucket, ObjectKey key, VersionId version, WrappedKey dataKey, Manifest manifest) {}
+
+  private record Claim(ChunkId chunk, int plainBytes, RecoveryHeader recovery) {}
+
+  private static final Comparator<Claim> ORDER =
+      Comparator.comparing((Claim claim) -> claim.recovery().version())
+          .thenComparingInt(claim -> claim.recovery().piece())
+          .thenComparingInt(claim -> claim.recovery().extent());
+
+  private static final ExternalSort.Codec<Claim> CLAIMS =
+      new ExternalSort.Codec<>() {
+        @Override
+        public void write(Claim claim, DataOutput out) throws IOException {
+          RecoveryHeader recovery = claim.recovery();
+          SortFields.write(claim.chunk(), out);
+          out.writeInt(claim.plainBytes());
+          out.writeUTF(recovery.bucket().value());
+          out.writeUTF(recovery.key().value());
+          SortFields.write(recovery.version().value(), out);
+          out.writeInt(recovery.piece());
+          out.writeInt(recovery.extent());
+          out.writeLong(recovery.offset());
+          out.writeBoolean(recovery.lastExtent());
+          out.writeBoolean(recovery.lastPiece());
+          SortFields.write(recovery.dataKey(), out);
+        }
+
+        @Override
+        public Claim read(DataInput in) throws IOException {
+          return new Claim(
+              SortFields.chunk(in),
+              in.readInt(),
+              new RecoveryHeader(
+                  new BucketName(in.readUTF()),
+                  new ObjectKey(in.readUTF()),
+                  new VersionId(SortFields.id(in)),
+                  in.readInt(),
+                  in.readInt(),
+                  in.readLong(),
+                  in.readBoolean(),
+                  in.readBoolean(),
+                  SortFields.key(in)));
+        }
+      };
+
+  private final ExternalSort<Claim> claims;
+
+  /// @param scratch a folder for temporary files
+  VersionSalvage(Path scratch) {
+    this.claims = new ExternalSort<>(ORDER, CLAIMS, scratch);
+  }
+
+  /// Adds the recovery header of one chunk.
+  void add(ChunkId chunk, int plainBytes, RecoveryHeader recovery) {
+    claims.add(new Claim(chunk, plainBytes, recovery));
+  }
+
+  /// Passes each complete version to `complete`, oldest first.
+  ///
+  /// @param incomplete receives the first header of each version that has missing chunks, because
+  ///   its writer died or chunks were lost
+  void assemble(Consumer<Salvaged> complete, Consumer<RecoveryHeader> incomplete) {
+    Iterator<Claim> sorted = claims.sorted().iterator();
+    Claim next = sorted.hasNext() ? sorted.next() : null;
+    while (next != null) {
+      RecoveryHeader first = next.recovery();
+      Candidate candidate = new Candidate();
+      while (next != null && next.recovery().version().equals(first.version())) {
+        candidate.add(next);
+        next = sorted.hasNext() ? sorted.next() : null;
+      }
+      if (candidate.ended && !candidate.broken) {
+        complete.accept(
+            new Salvaged(
+                first.bucket(),
+                first.key(),
+                first.version(),
+                first.dataKey(),
+                new Manifest(candidate.extents, Optional.empty(), OptionalLong.empty())));
+      } else {
+        incomplete.accept(first);
+      }
+    }
+  }
+
+  /// Collects one version's chunks in position order, and checks that they are complete.
+  private static final class Candidate {
+    private final List<Extent> extents = new ArrayList<>();
+    private @Nullable Claim last;
+    private int piece;
+    private int extent;
+    private long offset;
+    private boolean ended;
+    private boolean broken;
+
+    void add(Claim claim) {
+      RecoveryHeader recovery = claim.recovery();
+      if (last != null && ORDER.compare(last, claim) == 0) {
+        broken |=
+            last.plainBytes() != claim.plainBytes()
+                || last.recovery().lastExtent() != recovery.lastExtent();
+        return;
+      }
+      last = claim;
+      broken |=
+          ended
+              || recovery.piece() != piece
+              || recovery.extent() != extent
+              || recovery.offset() != offset;
+      extents.add(new Extent(claim.chunk(), claim.plainBytes()));
+      ended = recovery.lastPiece();
+      piece += recovery.lastExtent() ? 1 : 0;
+      extent = recovery.lastExtent() ? 0 : extent + 1;
+      offset = recovery.lastExtent() ? 0 : offset + claim.plainBytes();
+    }
+  }
+
+  @Override
+  public void close() {
+    claims.close();
+  }
+}

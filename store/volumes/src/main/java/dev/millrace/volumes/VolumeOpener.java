@@ -1,0 +1,209 @@
+package dev.millrace.volumes;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.wire.volume.Decoded;
+import dev.millrace.wire.volume.IndexManifest;
+import dev.millrace.wire.volume.SegmentHeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Opens a volume. It loads the saved index and replays the records written since, or rebuilds the
+/// index from the segments if there is no usable saved index.
+final class VolumeOpener {
+  private static final Logger LOG = LoggerFactory.getLogger(VolumeOpener.class);
+  private static final String SET_ASIDE_SUFFIX = ".damaged";
+
+  private static final Pattern SEGMENT_NAME =
+      Pattern.compile("[0-7][0-9a-f]{7}\\" + Segment.SUFFIX + "(\\" + SET_ASIDE_SUFFIX + ")?");
+
+  private final DiskVolume volume;
+  private final Map<Segment, Long> sizes = new HashMap<>();
+  private final List<Damage> damage = new ArrayList<>();
+  private boolean clean;
+
+  VolumeOpener(DiskVolume volume) {
+    this.volume = volume;
+  }
+
+  /// Opens the volume, and returns any damage that was found.
+  ///
+  /// @param withIndex false to ignore the saved index
+  List<Damage> open(boolean withIndex) {
+    boolean save;
+    volume.lock.lock();
+    try {
+      save = build(withIndex);
+    } catch (IOException e) {
+      throw IoFailure.explain("open", volume.folder, e);
+    } finally {
+      volume.lock.unlock();
+    }
+    volume.opened();
+    if (save) {
+      new Checkpoint(volume).save();
+    }
+    for (Damage one : damage) {
+      LOG.error("event=volume-damage volume={} what=\"{}\"", volume.id, one.describe());
+    }
+    return damage;
+  }
+
+  /// @return whether the index should be saved at once
+  @GuardedBy("volume.lock")
+  private boolean build(boolean withIndex) throws IOException {
+    Damage epoch = volume.admission().load();
+    if (epoch != null) {
+      damage.add(epoch);
+    }
+    List<String> names = volume.context.io().list(volume.folder);
+    findSegments(names);
+    IndexFile.Known known = new IndexFile(volume, names, sizes).load(withIndex);
+    clean = !sizes.isEmpty() && known.segments().size() == sizes.size();
+    if (!clean) {
+      syncNames();
+    }
+    if (known.converted() || !withIndex) {
+      volume.context.unsaved().add(volume, 0);
+    }
+    try (IndexReplay replay = new IndexReplay(volume)) {
+      for (Segment segment : volume.segments.all()) {
+        IndexManifest.SegmentState state = known.segments().get(segment.number());
+        recover(segment, state == null ? 0 : state.lengthBytes(), replay);
+      }
+      boolean much = replay.finish();
+      volume.segments.resume();
+      return much || known.converted() || !withIndex;
+    }
+  }
+
+  /// Whether the saved index listed all segments, which implies that their directory entries are
+  /// durable.
+  boolean clean() {
+    return clean;
+  }
+
+  /// Syncs the volume's folder. The previous process may have died before syncing the entry of a
+  /// new file, which this process is about to rely on.
+  private void syncNames() {
+    try {
+      volume.context.io().syncFolder(volume.folder);
+    } catch (IOException e) {
+      volume.turnReadOnly("sync " + volume.folder + ": " + IoFailure.text(e));
+    }
+  }
+
+  @GuardedBy("volume.lock")
+  private void findSegments(List<String> names) throws IOException {
+    for (String name : names) {
+      Path path = volume.folder.resolve(name);
+      if (name.endsWith(Segment.SUFFIX + Segment.NEW_SUFFIX)) {
+        remove(path); // never completed, so it holds no records
+      }
+      if (!SEGMENT_NAME.matcher(name).matches()) {
+        continue;
+      }
+      long number = Long.parseLong(name.substring(0, name.indexOf('.')), 16);
+      volume.segments.skipNumber(number);
+      if (name.endsWith(Segment.SUFFIX)) {
+        openSegment(path, new CachedFile(volume, number, Segment.SUFFIX));
+      } else {
+        damage.add(new Damage(null, path, 0, "segment header: the file was set aside"));
+      }
+    }
+  }
+
+  @GuardedBy("volume.lock")
+  private void openSegment(Path path, CachedFile file) throws IOException {
+    byte[] block = new byte[SegmentHeader.BLOCK_BYTES];
+    file.read(ByteBuffer.wrap(block), 0);
+    switch (SegmentHeader.decode(block)) {
+      case Decoded.Intact<SegmentHeader>(SegmentHeader header) -> add(path, file, header);
+      case Decoded.Damaged<SegmentHeader>(String what, SegmentHeader corrected) -> {
+        damage.add(new Damage(null, path, 0, what));
+        if (corrected != null) {
+          add(path, file, corrected);
+        } else if (SegmentHeader.hasOtherVersion(block)) {
+          file.close();
+          throw new MillraceException(
+              ErrorCode.HOME_VERSION,
+              path + ": " + what + ": use the newer Millrace version that wrote it");
+        } else {
+          setAside(path, file);
+        }
+      }
+      case Decoded.Blank<SegmentHeader>() -> {
+        damage.add(new Damage(null, path, 0, "segment header: zeros"));
+        setAside(path, file);
+      }
+    }
+  }
+
+  @GuardedBy("volume.lock")
+  private void add(Path path, CachedFile file, SegmentHeader header) throws IOException {
+    boolean own =
+        header.volumeNumber() == volume.id.value()
+            && header.disk().equals(volume.context.disk())
+            && header.segmentNumber() == file.number();
+    if (!own) {
+      damage.add(
+          new Damage(
+              null,
+              path,
+              0,
+              "segment header: it is segment %d of volume %016x of disk %s"
+                  .formatted(header.segmentNumber(), header.volumeNumber(), header.disk())));
+      setAside(path, file);
+      return;
+    }
+    Segment segment = new Segment(volume, file, header.nonce());
+    sizes.put(segment, file.size());
+    volume.segments.add(segment);
+  }
+
+  private void setAside(Path path, SegmentFile file) {
+    try {
+      file.close();
+      volume.context.io().move(path, path.resolveSibling(path.getFileName() + SET_ASIDE_SUFFIX));
+      volume.context.io().syncFolder(volume.folder);
+    } catch (IOException e) {
+      volume.turnReadOnly("set " + path + " aside: " + IoFailure.text(e));
+    }
+  }
+
+  private void remove(Path path) {
+    try {
+      volume.context.io().delete(path);
+      volume.context.io().syncFolder(volume.folder);
+    } catch (IOException e) {
+      volume.turnReadOnly("remove " + path + ": " + IoFailure.text(e));
+    }
+  }
+
+  @GuardedBy("volume.lock")
+  private void recover(Segment segment, long known, IndexReplay replay) throws IOException {
+    SegmentRecovery recovery =
+        new SegmentRecovery(
+            volume,
+            segment,
+            sizes.getOrDefault(segment, 0L),
+            header -> replay.add(segment, header));
+    recovery.examine(Math.max(known, SegmentHeader.BLOCK_BYTES));
+    try {
+      recovery.repair();
+    } catch (IOException e) {
+      volume.turnReadOnly("repair " + segment.path() + ": " + IoFailure.text(e));
+      recovery.resume();
+    }
+    damage.addAll(recovery.damage());
+  }
+}

@@ -1,0 +1,75 @@
+package dev.millrace.volumes;
+
+import dev.millrace.base.Waits;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Provides a volume's statistics without waiting for a hung disk, which would hold up the node's
+/// report on all its disks. Thread-safe.
+final class VolumeStatsCache {
+  private static final long LOOK_AGAIN_MILLIS = 50;
+
+  record Figures(VolumeUsage usage, List<Segment> segments) {}
+
+  private final DiskVolume volume;
+  private volatile @Nullable Figures beforeFileChange;
+
+  VolumeStatsCache(DiskVolume volume) {
+    this.volume = volume;
+  }
+
+  /// Must be called after any of the statistics change.
+  void changed() {
+    volume.context.totals().changed(volume);
+  }
+
+  Figures read() {
+    while (true) {
+      Figures known = beforeFileChange;
+      if (known != null) {
+        return known;
+      }
+      boolean[] locked = {false};
+      Waits.uninterrupted(
+          () -> locked[0] = volume.lock.tryLock(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS));
+      if (locked[0]) {
+        try {
+          return current();
+        } finally {
+          volume.lock.unlock();
+        }
+      }
+    }
+  }
+
+  @SuppressWarnings("GuardedBy") // Error Prone does not see a tryLock in a lambda.
+  private Figures current() {
+    volume.context.totals().surveys.increment();
+    return new Figures(
+        new VolumeUsage(
+            volume.id,
+            volume.index.chunkCount(),
+            volume.index.liveBytes(),
+            volume.segments.garbageBytes(),
+            volume.isUnreadable()
+                ? Math.max(1, volume.index.chunkCount())
+                : volume.damaged.findings(),
+            volume.writable(),
+            volume.admission().epoch()),
+        List.copyOf(volume.segments.all()));
+  }
+
+  /// Runs a file operation while the caller holds the volume's lock. Until it finishes, [#read]
+  /// returns a snapshot taken beforehand instead of waiting for the lock.
+  void changeFiles(DiskVolume.Write change) throws IOException {
+    beforeFileChange = current();
+    try {
+      change.run();
+    } finally {
+      beforeFileChange = null;
+      changed();
+    }
+  }
+}
