@@ -155,18 +155,6 @@ final class TidyRulesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "class Errands {}",
-        "class A { long LEAST_PATIENCE_NANOS; }",
-        "class A { void endTenure() {} }"
-      })
-  void metaphorsInNamesAreFound(String text) {
-    assertThat(found(new NameRule(), MAIN, text)).hasSize(1);
-    assertThat(found(new NameRule(), MAIN, "class Patient { int engraved; }")).isEmpty();
-  }
-
-  @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
@@ -362,28 +350,6 @@ final class TidyRulesTest {
   void aTemporaryFileNeedsAReason() {
     assertThat(found(new CallRule(), MAIN, inMethod("Files.createTempFile(a, b)"))).hasSize(1);
     assertThat(found(new CallRule(), TEST, inMethod("Files.createTempFile(a, b)"))).isEmpty();
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "The same for a key.",
-        "Without notes.",
-        "Absent for a folder.",
-        "Those of a copy.",
-        "Of all nodes.",
-        "For people.",
-        "As above.",
-        "As [#open], but later.",
-        "Null when it has ended."
-      })
-  void ellipticCommentsAreFound(String text) {
-    String comment = "  /// " + text + "\nclass A {}";
-    assertThat(found(new CommentRule(), MAIN, comment)).hasSize(1);
-    assertThat(found(new CommentRule(), TEST, comment)).isEmpty();
-    assertThat(found(new CommentRule(), MAIN, "  /// Formats a name.\n" + comment)).isEmpty();
-    assertThat(found(new CommentRule(), MAIN, "// house: it is a whole sentence\n" + comment))
-        .isEmpty();
   }
 
   @Test

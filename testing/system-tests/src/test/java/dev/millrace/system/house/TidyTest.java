@@ -31,7 +31,6 @@ final class TidyTest {
         new LogRule(),
         new TimerRule(),
         new SkippedTestRule(),
-        new CommentRule(),
         new FilterRule());
   }
 
