@@ -229,7 +229,7 @@ final class SandboxResources implements AutoCloseable {
   interface Preparation<T> {
     /// Creates the attempt and starts it.
     ///
-    /// @param undo collects the steps that release what was created
+    /// @param cleanup collects the steps that release what was created
     T make(String name, Cgroup cgroup, CleanupSteps cleanup) throws IOException;
   }
 

@@ -22,7 +22,7 @@ public record NodeStatus(
   /// The leader's most recent contact with a node.
   ///
   /// @param age the time since that contact, but no longer than the current leader's term
-  /// @param byHeartbeat whether UDP heartbeats get through. If not, the node is heard only on its
+  /// @param byPulse whether UDP heartbeats get through. If not, the node is heard only on its
   ///   control connection
   /// @param roundTrip zero if unknown
   /// @param busy the number of requests and tasks that were in progress on the node
@@ -32,8 +32,8 @@ public record NodeStatus(
 
     /// @deprecated Use the canonical constructor.
     @Deprecated(since = "0.6.0")
-    public Contact(Duration age, boolean byHeartbeat, Duration roundTrip, int busy) {
-      this(age, byHeartbeat, roundTrip, busy, false);
+    public Contact(Duration age, boolean byPulse, Duration roundTrip, int busy) {
+      this(age, byPulse, roundTrip, busy, false);
     }
   }
 

@@ -1,6 +1,6 @@
 /// The commands that upload, download, list, copy, delete, restore and sync files. Start with
-/// `PutCommand` and `GetCommand`. A command resolves its arguments with `Selected`, streams the
-/// listing, and runs the transfers through `Parallel`, which `TransferReport` counts. Folder
+/// `PutCommand` and `GetCommand`. A command resolves its arguments with `SelectedObjects`, streams
+/// the listing, and runs the transfers through `Parallel`, which `TransferReport` counts. Folder
 /// uploads and `Sync` use `FolderDiff` to compare a local tree with a listing in one pass, which
 /// requires both to be in key order. `FolderWatch` implements `sync --watch`, and `FolderRestore`
 /// executes the steps that `RestorePlanner` plans.

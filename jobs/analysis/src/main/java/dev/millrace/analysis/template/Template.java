@@ -140,8 +140,8 @@ public record Template(
                 .findFirst());
   }
 
-  /// Returns this template with one setting changed. This is how the answer to a [Doubt] is
-  /// applied.
+  /// Returns this template with one setting changed. This is how the answer to a
+  /// [dev.millrace.tables.FormatQuestion] is applied.
   ///
   /// @param setting the setting's path, such as `clock.format`
   /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT
