@@ -43,6 +43,55 @@ jobs:
           path: target/dist
           if-no-files-found: error
 
+  images:
+    needs: [packages, wheel]
+    strategy:
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 30
+    permissions:
+      contents: read
+      packages: write
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v7
+        with:
+          name: packages-${{ runner.arch }}
+          path: target
+      - name: Build the image
+        run: >-
+          docker build --tag localhost/millrace --file deploy/container/Containerfile
+          --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
+          --label "org.opencontainers.image.version=${GITHUB_REF_NAME#v}" .
+      - name: Check that the image runs a job
+        run: docker run --rm --network none localhost/millrace millrace run count /opt/millrace/README.md
+      - name: Publish the image of this architecture
+        env:
+          TOKEN: ${{ github.token }}
+        run: |
+          image=ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}-$(dpkg --print-architecture)
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$TOKEN"
+          docker tag localhost/millrace "$image"
+          docker push "$image"
+
+  image-index:
+    needs: images
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions:
+      packages: write
+    steps:
+      - name: Publish both architectures under one name
+        env:
+          TOKEN: ${{ github.token }}
+        run: |
+          image=ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$TOKEN"
+          docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
+
   wheel:
     needs: release-tier
     runs-on: ubuntu-24.04

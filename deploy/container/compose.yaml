@@ -2,9 +2,7 @@
 name: millrace
 
 x-node: &node
-  build:
-    context: ../..
-    dockerfile: deploy/container/Containerfile
+  image: ${MILLRACE_IMAGE:-localhost/millrace} # docs/install.md says how to build it
   init: true
   restart: unless-stopped
 

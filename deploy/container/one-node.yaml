@@ -1,6 +1,6 @@
 services:
   millrace:
-    image: localhost/millrace # docs/install.md says how to build it
+    image: ${MILLRACE_IMAGE:-localhost/millrace} # docs/install.md says how to build it
     environment:
       MILLRACE_ROOT_USER: admin
       MILLRACE_ROOT_PASSWORD: ${MILLRACE_ROOT_PASSWORD:?choose a password}

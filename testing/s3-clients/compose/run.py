@@ -7,34 +7,21 @@ containers lie in the working folder, and the containers have no network.
 """
 
 import json
-import os
 import shlex
 import shutil
 import subprocess
 import sys
-import tempfile
 import time
 from pathlib import Path
 from typing import Any
 
 import yaml  # type: ignore[import]
+from image import HERE, WORK, build, podman
 
-HERE = Path(__file__).resolve().parent
-WORK = Path.cwd()
-# Podman refuses a path of over 50 characters here. The folder is deleted at the exit.
-RUN_ROOT = tempfile.TemporaryDirectory(prefix="podman-", dir="/run", ignore_cleanup_errors=True)
 SERVICES = yaml.safe_load((HERE / "services.yaml").read_text())["services"]
 KEYS = {"command", "entrypoint", "environment", "healthcheck", "user", "volumes"}
 START_SECONDS = 300
 
-# Podman's default limits can be above those of this process, and crun needs a single version of control groups.
-SETTINGS = """
-[containers]
-default_ulimits = ["nofile=4096:4096", "nproc=4096:4096"]
-[engine]
-runtime = "runc"
-events_logger = "none"
-"""
 PRELUDE = """
 set -ex
 fails() { ! "$@"; }
@@ -50,25 +37,6 @@ echo 'tail -n 1 "$1"' > last.sh
 [[ $(millrace sql "select sum(n) from 'table.csv'") == *42 ]]
 """
 Service = dict[str, Any]
-
-
-def podman(*words: str, check: bool = True) -> subprocess.CompletedProcess[str]:
-    command = ["podman", "--root", str(WORK / "images"), "--runroot", RUN_ROOT.name, *words]
-    result = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
-    if check and result.returncode != 0:
-        raise AssertionError(f"podman {words[0]}:\n{result.stdout[-3000:]}")
-    return result
-
-
-def build(package: Path, base: str) -> None:
-    context = WORK / "context"
-    shutil.copytree(HERE.parents[2] / "deploy/container", context / "deploy/container", dirs_exist_ok=True)
-    shutil.copytree(package, context / "target", ignore=shutil.ignore_patterns("*.tar.gz"), dirs_exist_ok=True)
-    if podman("image", "exists", "localhost/base", check=False).returncode != 0:
-        podman("import", "--change", "ENV PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", base, "localhost/base")
-    file = str(context / "deploy/container/Containerfile")
-    options = "--network host --ulimit nofile=4096:4096 --ulimit nproc=4096:4096 --build-arg BASE=localhost/base"
-    podman("build", *options.split(), "--tag", "localhost/millrace", "--file", file, str(context))
 
 
 def make_certificate() -> None:
@@ -150,8 +118,6 @@ def check_jobs() -> None:
 
 
 def main(package: str, base: str, mc: str, *names: str) -> None:
-    (WORK / "containers.conf").write_text(SETTINGS)
-    os.environ["CONTAINERS_CONF"] = str(WORK / "containers.conf")
     build(Path(package), base)
     check_jobs()
     make_certificate()
