@@ -29,7 +29,9 @@ final class OfferTest {
 
   @Test
   @Tag("full")
+  @Tag("needs:procps")
   @Tag("needs:python3")
+  @Tag("needs:sandbox")
   void nothingThatTheLastReleaseOfferedIsGone(@TempDir Path work) throws Exception {
     Cli own = Cli.of(work.resolve("home"), work);
     Cli cli =
