@@ -26,7 +26,13 @@ final class PortableClientTest {
 
   @Test
   void worksWithTheShellLauncher() throws Exception {
-    runScenario("");
+    runScenario("", "");
+  }
+
+  @Test
+  @Tag("fetch:last-release")
+  void theClientOfTheLastReleaseWorks() throws Exception {
+    runScenario("", OutsideTools.folder("last-release").toString());
   }
 
   @Test
@@ -35,10 +41,10 @@ final class PortableClientTest {
   @Tag("needs:micromamba")
   @Tag("fetch:windows-jdk")
   void worksUnderWine() throws Exception {
-    runScenario(OutsideTools.folder("windows-jdk").resolve("conda/Library/lib/jvm").toString());
+    runScenario(OutsideTools.folder("windows-jdk").resolve("conda/Library/lib/jvm").toString(), "");
   }
 
-  private void runScenario(String windowsJdk) throws Exception {
+  private void runScenario(String windowsJdk, String release) throws Exception {
     Cli cli = Cli.of(work.resolve("home"), work);
     int port = FreePorts.next();
     try (var node =
@@ -53,7 +59,8 @@ final class PortableClientTest {
               "FINGERPRINT", node.output().replaceFirst("(?s).*SHA-256 fingerprint (\\S+).*", "$1"),
               "NODE_HOME", cli.home().toString(),
               "JAVA_HOME", System.getProperty("java.home"),
-              "WINDOWS_JDK", windowsJdk);
+              "WINDOWS_JDK", windowsJdk,
+              "RELEASE", release);
       List<String> command =
           List.of(Cli.LAUNCHER.resolveSibling("testing/client/scenario").toString());
       try {

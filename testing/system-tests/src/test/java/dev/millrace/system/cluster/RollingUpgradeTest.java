@@ -47,6 +47,7 @@ final class RollingUpgradeTest {
       Cluster.ends(releasedCli, 0, "mb", "cold", "--policy", "erasure(2,1)");
       int stripedSets = 0;
       Cluster.ends(releasedCli, 0, "put", files + "/", "cold/0/");
+      Cluster.ends(releasedCli, 0, "sandbox", "--minimum", "full");
       shell(releasedCli, "$MILLRACE backup init usb --json > key && $MILLRACE backup run");
 
       try (Load load = new Load(cluster, "two-builds")) {
@@ -77,8 +78,7 @@ final class RollingUpgradeTest {
         assertThat(format).isEqualTo(FeatureFormat.newest());
         assertThat(presentCli.run("audit", "verify").out()).contains("intact");
         assertFullSandboxIsRequired(presentCli);
-        Cli.Result reduced = reduceByKey(presentCli);
-        assertThat(reduced.out()).as(reduced.err()).isEqualTo("a\nb\n");
+        assertNoClobberWorks(presentCli);
         load.awaitProgress();
         assertThat(load.verify()).isEmpty();
       }
@@ -130,9 +130,10 @@ final class RollingUpgradeTest {
 
   /// A leader of the release finishes at its own format. One that knows a newer format refuses.
   private static void assertFormatStays(Cluster cluster) throws Exception {
-    assertThat(reduceByKey(cluster.cli()).status())
+    assertThat(runWithNoClobber(cluster.cli(), "moves/early").status())
         .as("an option that the release would ignore")
         .isNotZero();
+    assertThat(cluster.cli().run("stat", "moves/early").status()).isNotZero();
     Cli.Result finish = cluster.cli().run("upgrade", "finish");
     assertThat(finish.out() + finish.err())
         .containsPattern(
@@ -141,17 +142,19 @@ final class RollingUpgradeTest {
                 : "(knows|supports) format " + FeatureFormat.newest());
   }
 
-  private static Cli.Result reduceByKey(Cli cli) throws Exception {
+  private static void assertNoClobberWorks(Cli cli) throws Exception {
+    Cli.Result first = runWithNoClobber(cli, "moves/new");
+    assertThat(first.status()).as(first.err()).isZero();
+    assertThat(Cluster.ends(cli, 0, "cat", "moves/new")).isEqualTo("result\n");
+
+    shell(cli, "echo mine | \"$MILLRACE\" put - moves/taken");
+    assertThat(runWithNoClobber(cli, "moves/taken").status()).isNotZero();
+    assertThat(Cluster.ends(cli, 0, "cat", "moves/taken")).isEqualTo("mine\n");
+  }
+
+  private static Cli.Result runWithNoClobber(Cli cli, String output) throws Exception {
     return cli.run(
-        "run",
-        "--exec",
-        "echo b,1; echo a,2; echo b,3",
-        "--reduce",
-        "cut -d, -f1 | uniq",
-        "--by-key",
-        "--key-separator",
-        ",",
-        "mr://lab/inline");
+        "run", "--no-clobber", "--exec", "echo result", "mr://lab/inline", "-o", "mr://" + output);
   }
 
   /// Moves a new file, and says whether a version stays under its old name.
