@@ -1,9 +1,10 @@
-"""Builds the image, and runs the Compose files of deploy/container with podman-compose.
+"""Builds the image, and runs the Compose files of deploy/container with Docker Compose on Podman.
 
-    examples.py PACKAGE BASE
+    examples.py PACKAGE BASE COMPOSE
 
-The arguments are those of run.py. The containers run in a private network namespace, so they can't reach a
-registry, and their ports, bridges and firewall rules never touch this machine's network.
+PACKAGE and BASE are as for run.py, and COMPOSE is the docker-compose program. The containers run in a private
+network namespace, so nothing can be pulled from a registry, and their ports, bridges and firewall rules never touch
+this machine's network.
 """
 
 import ctypes
@@ -16,7 +17,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from image import HERE, STORAGE, build, podman
+from image import HERE, RUN_ROOT, STORAGE, WORK, build, podman
 
 CLONE_NEWNS = 0x00020000
 CLONE_NEWNET = 0x40000000
@@ -56,15 +57,25 @@ def make_mounts_private() -> None:
 
 
 @contextmanager
-def running(file: str, project: str) -> Iterator[None]:
+def podman_service() -> Iterator[None]:
+    """Serves Docker's API on a socket of this test, and points Docker Compose at it."""
+    address = f"unix://{RUN_ROOT.name}/api.sock"
+    os.environ.pop("DOCKER_CONTEXT", None)
+    os.environ.update(DOCKER_HOST=address, DOCKER_CONFIG=str(WORK / "docker"))
+    with subprocess.Popen(["podman", *STORAGE, "system", "service", "--time=0", address]) as service:
+        try:
+            eventually("test", "-S", address.removeprefix("unix://"))
+            yield
+        finally:
+            service.terminate()
+
+
+@contextmanager
+def running(program: str, file: str, project: str) -> Iterator[None]:
     """Starts the containers of a Compose file, and removes them afterwards. Their volumes are kept."""
-    path = HERE.parents[2] / "deploy/container" / file
-    options = [f"--podman-args={shlex.join(STORAGE)}", "--podman-run-args=--http-proxy=false"]
-    compose = ["podman-compose", *options, "--project-name", project, "--file", str(path)]
+    compose = [program, "--project-name", project, "--file", str(HERE.parents[2] / "deploy/container" / file)]
     try:
-        # podman-compose exits with 0 even if a container can't be started.
-        log = subprocess.check_output([*compose, "up", "--detach"], stderr=subprocess.STDOUT, text=True)
-        assert "Error" not in log, log
+        run(*compose, "up", "--detach")
         yield
     except AssertionError:
         for name in podman("ps", "--all", "--format", "{{.Names}}").stdout.split():
@@ -84,22 +95,22 @@ def check_console() -> None:
     assert "Millrace" in eventually(*CURL, "--insecure", "--location", "https://127.0.0.1:9001/")
 
 
-def check_one_node() -> None:
+def check_one_node(compose: str) -> None:
     """The root key and the bucket work at the published port, and a file outlives its container."""
-    with running("one-node.yaml", "single"):
+    with running(compose, "one-node.yaml", "single"):
         eventually(*s3("uploads/greeting", "--request", "PUT", "--data", "hello"))
         check_console()
-    with running("one-node.yaml", "single"):
+    with running(compose, "one-node.yaml", "single"):
         assert eventually(*s3("uploads/greeting")) == "hello"
 
 
 def on_node(name: str, script: str) -> list[str]:
-    return ["podman", *STORAGE, "exec", f"cluster_{name}_1", "sh", "-ec", script]
+    return ["podman", *STORAGE, "exec", f"cluster-{name}-1", "sh", "-ec", script]
 
 
-def check_cluster() -> None:
+def check_cluster(compose: str) -> None:
     """The three nodes form one cluster, in which a file that one of them stores is another's job input."""
-    with running("compose.yaml", "cluster"):
+    with running(compose, "compose.yaml", "cluster"):
         for name in ("alpha", "beta", "gamma"):
             eventually(*on_node(name, "test -e $MILLRACE_HOME/node -a -e $MILLRACE_HOME/gateways"))
         check_console()
@@ -110,17 +121,18 @@ def check_cluster() -> None:
         assert run(*on_node("gamma", "millrace run --exec 'wc -l' mr://lab/numbers")) == "3\n"
 
 
-def main(package: str, base: str) -> None:
+def main(package: str, base: str, compose: str) -> None:
     os.environ.pop("MILLRACE_IMAGE", None)
     os.environ["MILLRACE_ROOT_PASSWORD"] = PASSWORD
     make_mounts_private()
     build(Path(package), base)
     unshare(CLONE_NEWNET)
     run("ip", "link", "set", "lo", "up")
-    check_one_node()
-    print("passed: one-node.yaml", flush=True)
-    check_cluster()
-    print("passed: compose.yaml", flush=True)
+    with podman_service():
+        check_one_node(compose)
+        print("passed: one-node.yaml", flush=True)
+        check_cluster(compose)
+        print("passed: compose.yaml", flush=True)
 
 
 if __name__ == "__main__":

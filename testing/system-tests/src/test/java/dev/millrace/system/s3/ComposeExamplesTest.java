@@ -14,13 +14,15 @@ import org.junit.jupiter.api.io.TempDir;
 /// Builds the container image, and starts the Compose files in `deploy/container` with Podman.
 @Tag("release")
 @Tag("cluster")
-@Tag("needs:compose")
 @Tag("needs:curl")
 @Tag("needs:dpkg-deb")
+@Tag("needs:micromamba")
 @Tag("needs:netns")
 @Tag("needs:podman")
+@Tag("needs:podman-net")
 @Tag("needs:python3")
 @Tag("needs:root")
+@Tag("fetch:compose")
 @Tag("fetch:debian")
 final class ComposeExamplesTest {
   @TempDir Path work;
@@ -37,7 +39,8 @@ final class ComposeExamplesTest {
             "/usr/bin/python3",
             OutsideTools.STORIES + "/compose/examples.py",
             packages.toString(),
-            OutsideTools.folder("debian").resolve("base.tar").toString());
+            OutsideTools.folder("debian").resolve("base.tar").toString(),
+            OutsideTools.folder("compose").resolve("conda/bin/docker-compose").toString());
 
     String output =
         OutsideTools.run(new ProcessBuilder(command).directory(work.toFile()), work.resolve("log"));
