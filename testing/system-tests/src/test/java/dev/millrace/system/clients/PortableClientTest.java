@@ -55,12 +55,18 @@ final class PortableClientTest {
       node.awaitOutput("S3 is at");
       Map<String, String> variables =
           Map.of(
-              "URL", "https://127.0.0.1:" + port,
-              "FINGERPRINT", node.output().replaceFirst("(?s).*SHA-256 fingerprint (\\S+).*", "$1"),
-              "NODE_HOME", cli.home().toString(),
-              "JAVA_HOME", System.getProperty("java.home"),
-              "WINDOWS_JDK", windowsJdk,
-              "RELEASE", release);
+              "URL",
+              "https://127.0.0.1:" + port,
+              "FINGERPRINT",
+              node.output().replaceFirst("(?s).*SHA-256 fingerprint (\\S+).*", "$1"),
+              "NODE_HOME",
+              cli.home().toString(),
+              "JAVA_HOME",
+              System.getProperty("java.home"),
+              "WINDOWS_JDK",
+              windowsJdk,
+              "RELEASE",
+              release);
       List<String> command =
           List.of(Cli.LAUNCHER.resolveSibling("testing/client/scenario").toString());
       try {

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// An instrument's PC is rarely upgraded along with its server. A `sync --watch` command of the last
-/// release must therefore keep uploading across the upgrade, without a restart or a new login.
+/// An instrument's PC is rarely upgraded along with its server. A `sync --watch` command of the
+/// last release must therefore keep uploading across the upgrade, without a restart or a new login.
 @Tag("release")
 @Tag("fetch:last-release")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
